@@ -30,7 +30,9 @@ public final class MigrateFollowCommand implements Callable<Integer> {
         MoveOptions.requirePositive("--hash-interval", hashInterval);
         return options.run(move -> {
             move.trust(trustedRevision);
-            new Follow(move, hashInterval, mayBeUnguarded).run();
+            Follow follow = new Follow(move, hashInterval, mayBeUnguarded);
+            Runtime.getRuntime().addShutdownHook(new Thread(follow::stop, "follow-stop"));
+            follow.run();
         });
     }
 }

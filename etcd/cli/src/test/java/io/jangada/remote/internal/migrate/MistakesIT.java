@@ -3,7 +3,6 @@ package io.jangada.remote.internal.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.grpc.StatusException;
 import io.jangada.api.etcd.AlarmMember;
@@ -20,10 +19,8 @@ import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -280,20 +277,5 @@ class MistakesIT extends TwoClusters {
         assertThat(runBriefly("switch --without-source", etcd).fails())
                 .contains("only a part of the data");
         assertRefuses(jangada, "standby");
-    }
-
-    private static void whileStopped(MoveCommand follower, Executable steps) {
-        Semaphore turn = new Semaphore(0);
-        await(follower, () -> follower.says("the hashes are equal"));
-        follower.beforeCall(ignored -> {
-            turn.acquireUninterruptibly();
-            turn.release();
-        });
-        try {
-            await(follower, turn::hasQueuedThreads);
-            assertDoesNotThrow(steps);
-        } finally {
-            turn.release();
-        }
     }
 }

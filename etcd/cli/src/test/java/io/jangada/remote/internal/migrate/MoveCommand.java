@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ final class MoveCommand implements AutoCloseable {
     private volatile Consumer<MoveCommand> beforeCall = ignored -> {};
     private volatile Duration patience = Polling.PATIENCE;
     private volatile @Nullable RuntimeException crash;
+    private volatile @Nullable Follow follow;
     private volatile boolean isKilled;
     private volatile boolean hasSucceeded;
 
@@ -99,7 +101,8 @@ final class MoveCommand implements AutoCloseable {
                         .trust(words.equals("follow")
                                 ? 0
                                 : Long.parseLong(words.replace("follow --trust-revision ", "")));
-                new Follow(move, Duration.ofSeconds(1), true).run();
+                follow = new Follow(move, Duration.ofSeconds(1), true);
+                follow.run();
             }
         }
     }
@@ -148,6 +151,12 @@ final class MoveCommand implements AutoCloseable {
         close();
         assertThat(hasSucceeded).as("the success of %s", this).isEqualTo(isSuccess);
         return String.join("\n", lines);
+    }
+
+    /** Ends a follower as SIGTERM does, and returns its output. */
+    String stop() {
+        Objects.requireNonNull(follow).stop();
+        return succeeds();
     }
 
     /** The command makes no further call. */

@@ -3,6 +3,7 @@ package io.jangada.remote.internal.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.LeaseGrpc;
@@ -13,9 +14,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.function.Executable;
 
 /** An etcd with one key, a new Jangada, and the commands between them. */
 abstract class TwoClusters {
@@ -72,6 +75,21 @@ abstract class TwoClusters {
         String output = run("switch", source).succeeds();
         follower.succeeds();
         return output;
+    }
+
+    static void whileStopped(MoveCommand follower, Executable steps) {
+        Semaphore turn = new Semaphore(0);
+        await(follower, () -> follower.says("the hashes are equal"));
+        follower.beforeCall(ignored -> {
+            turn.acquireUninterruptibly();
+            turn.release();
+        });
+        try {
+            await(follower, turn::hasQueuedThreads);
+            assertDoesNotThrow(steps);
+        } finally {
+            turn.release();
+        }
     }
 
     static void assertRefuses(OneMember member, String why) {

@@ -116,8 +116,13 @@ public final class EtcdClient implements AutoCloseable {
 
     /** The metrics of the member at {@code endpoint}, in the text format of Prometheus; empty if it does not send them. */
     public Optional<String> metrics(String endpoint) {
+        return get(endpoint, "/metrics");
+    }
+
+    /** The body of the response to an HTTP GET of {@code path}; empty unless it comes in time, with the status 200. */
+    public Optional<String> get(String endpoint, String path) {
         return connecting.tls().http(endpoint).flatMap(
-                source -> source.get("/metrics", loops, connecting.requestTimeoutMillis()));
+                source -> source.get(path, loops, connecting.requestTimeoutMillis()));
     }
 
     /** The endpoints, in the given order. */
@@ -204,6 +209,12 @@ public final class EtcdClient implements AutoCloseable {
                 CallOptions.DEFAULT.withDeadlineAfter(connecting.requestTimeoutMillis(),
                         TimeUnit.MILLISECONDS),
                 Empty.getDefaultInstance()).getValue();
+    }
+
+    /** The KV service of one endpoint without the user's token, so that only a certificate can name a user. It waits for no connection. */
+    public KVGrpc.KVBlockingStub kvWithoutToken(String endpoint) {
+        return KVGrpc.newBlockingStub(plain(endpoint))
+                .withDeadlineAfter(connecting.requestTimeoutMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Whether the connection to {@code endpoint} is ready for calls. */

@@ -1,12 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.migrate;
 
+import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyRecord;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.LeaseReader;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.server.apply.internal.Fences;
 import java.util.List;
@@ -90,6 +92,38 @@ record Access(Move move) {
         } else if (standing.follows()) {
             side.change(StandbyChange.newBuilder().setSource(standing.record().getSource())
                     .setOpen(standing.record().getAttempt()));
+        }
+        if (side.isJangada() && EtcdGuard.isMarked(side)) { // Its data came from an etcd that followed.
+            EtcdGuard.lift(side);
+        }
+    }
+
+    /** Fences an etcd that follows and has leases. Without renewals it would revoke them, and so make revisions that the source lacks. */
+    void preserveLeases() {
+        Side etcd = move.target();
+        etcd.connect();
+        Standing standing = Standing.of(etcd);
+        if (etcd.isJangada() || !standing.follows() || standing.isFenced()
+                || LeaseReader.ids(etcd).isEmpty()) {
+            return;
+        }
+        AlarmMember fence = Fences.of(standing.record().getSource(), 0);
+        etcd.alarm(AlarmAction.ACTIVATE, fence);
+        // A switch reads the fences after its decision. So only one that is decided by now can miss this fence.
+        if (!EtcdGuard.isMarked(etcd) || isSourceAStandby()) {
+            unfence(etcd, List.of(fence));
+        } else {
+            move.progress().say(
+                    "closed the target with a fence, which keeps its leases until this command runs again");
+        }
+    }
+
+    private boolean isSourceAStandby() {
+        try {
+            move.source().connect();
+            return move.source().followed() != 0;
+        } catch (StatusRuntimeException ignored) {
+            return false; // A silent source decides no switch.
         }
     }
 

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.etcd.AlarmType;
+import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
@@ -29,6 +30,9 @@ import java.util.function.Consumer;
  * compares each event.
  */
 final class Attempt {
+    /** A target with less free quota may refuse the next request of a replay. */
+    private static final long FREE_BYTES_MIN = 10 << 20;
+
     private final Move move;
     private final Duration pauseMax;
     private final Duration patience;
@@ -59,7 +63,8 @@ final class Attempt {
             access.claim(); // The clients should not wait for the comparison.
         }
         Target target = move.newTarget();
-        retries.await(patience, () -> whatIsMissing(target).map(Attempt::notFollowing));
+        retries.await(patience, () -> whatIsMissing(target).map(this::notFollowing));
+        new StrandedClients(move).requireLogIns();
         long attempt = access.claim();
         Users users = move.sourceUsers().stamp();
         Leases leases = new Leases(move, target);
@@ -138,7 +143,9 @@ final class Attempt {
         Optional<String> difference = leases.copy().flatMap(first -> leases.copy())
                 .flatMap(second -> leases.copy());
         if (difference.isPresent()) {
-            throw Calls.notYet(difference.get());
+            throw Calls.notYet(difference.get() + (move.target().isJangada()
+                    ? ""
+                    : ". etcd cannot change a lease that has keys: if this repeats, switch after that lease has expired"));
         }
         if (!target.hasUsers()) {
             throw Calls.notYet("the users or roles have just changed");
@@ -203,7 +210,16 @@ final class Attempt {
                 + (source.acceptsWrites() ? "is open again" : source.access()) + ": " + reason);
     }
 
-    private static StatusRuntimeException notFollowing(String sign) {
-        return Calls.notYet(sign + "; does jangada migrate follow run?");
+    /* Makes no call, because the time of the pause may be over. */
+    private StatusRuntimeException notFollowing(String sign) {
+        StatusResponse status = move.target().status();
+        long usedBytes = move.target().isJangada() ? status.getDbSizeInUse() : status.getDbSize();
+        long quotaBytes = status.getDbSizeQuota();
+        String space = quotaBytes > 0 && quotaBytes - usedBytes < FREE_BYTES_MIN
+                ? "; it uses " + GoText.size(usedBytes) + " of its quota of "
+                        + GoText.size(quotaBytes)
+                        + ", so it may need a larger --quota-backend-bytes"
+                : "";
+        return Calls.notYet(sign + space + "; does jangada migrate follow run?");
     }
 }

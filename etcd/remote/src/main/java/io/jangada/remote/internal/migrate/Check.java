@@ -69,6 +69,7 @@ public final class Check {
         }
         examine("size", this::size);
         alarms(look);
+        new StrandedClients(move).ofVersion2().ifPresent(fact -> say("warning", "api", fact));
         if (mayFollow) {
             examine("users", () -> users(look));
             examine("rate", () -> rate(sample));
@@ -104,6 +105,8 @@ public final class Check {
     }
 
     private void users(Look look) {
+        new StrandedClients(move).withCertificates()
+                .ifPresent(fact -> say("warning", "users", fact));
         if (look.state() == State.READY && !move.target().userNames().isEmpty()) {
             say("warning", "users",
                     "the users of the target get the passwords and the rights that they have at the source");

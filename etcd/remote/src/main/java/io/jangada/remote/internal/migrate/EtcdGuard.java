@@ -15,6 +15,7 @@ import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.server.apply.internal.StoredStandby;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +32,7 @@ import java.util.regex.Pattern;
 final class EtcdGuard {
 
     private static final String TWIN = "jangada-read-only:";
-    private static final String MARK = "jangada-follows:";
+    private static final String MARK = StoredStandby.ETCD_MARK;
     private static final Pattern MARK_PARTS = Pattern.compile(MARK + "(\\p{XDigit}{1,16}):(.+)");
 
     private EtcdGuard() {}

@@ -2,6 +2,7 @@
 package io.jangada.remote.internal.migrate;
 
 import io.grpc.Deadline;
+import io.grpc.StatusRuntimeException;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Changes;
@@ -13,6 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the target current until a switch opens it. After each failure it looks again, and goes on at the target's revision. */
@@ -20,6 +24,7 @@ public final class Follow {
     /** How often the command looks for what no watch shows: leases, users, compactions and a switch. */
     private static final Duration ROUND = Duration.ofSeconds(1);
     private static final int REVISIONS_MAX = 2_000;
+    private static final Duration STOP_MAX = Duration.ofSeconds(20);
 
     private final Move move;
     private final Duration hashInterval;
@@ -27,6 +32,10 @@ public final class Follow {
     private final Retries retries;
     private final Renewals renewals;
     private final Thread renewer;
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    /** The thread in {@link #run}, until it ends or {@link #stop} interrupts it. Guarded by this object's lock. */
+    private @Nullable Thread runner;
+    private boolean hasWarned;
 
     /* The runs of the target when it last followed, and those of the source when the watch began. */
     private Set<Long> followingRuns = Set.of();
@@ -55,8 +64,9 @@ public final class Follow {
         renewer = Thread.ofPlatform().daemon().name("renewals").unstarted(renewals);
     }
 
-    /** Blocks until a switch opens the target. */
+    /** Blocks until a switch opens the target, or until {@link #stop}. */
     public void run() {
+        setRunner(Thread.currentThread());
         try {
             retries.run(Retries.FOR_EVER, () -> {
                 for (Optional<Look> next = look(); next.isPresent(); next = look()) {
@@ -64,9 +74,44 @@ public final class Follow {
                 }
             });
             move.progress().say("a switch has opened the target: there is nothing more to follow");
+        } catch (RuntimeException failed) { // An interrupt ends calls, waits and reads of files, each with its own exception.
+            if (setRunner(null).isPresent()) {
+                throw failed;
+            }
+            Thread.interrupted();
+            leaveTarget();
         } finally {
+            setRunner(null);
+            ended.complete(true);
             renewer.interrupt();
             Optional.ofNullable(changes).ifPresent(Changes::close);
+        }
+    }
+
+    /** Ends {@link #run} so that a later command can go on, and waits up to 20 s for that. Any thread. */
+    public void stop() {
+        synchronized (this) {
+            setRunner(null).ifPresent(Thread::interrupt);
+        }
+        ended.completeOnTimeout(false, STOP_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+    }
+
+    /* Returns the former one. */
+    private synchronized Optional<Thread> setRunner(@Nullable Thread thread) {
+        Optional<Thread> former = Optional.ofNullable(runner);
+        runner = thread;
+        return former;
+    }
+
+    private void leaveTarget() {
+        try {
+            if (renewer.isAlive()) {
+                new Access(move).preserveLeases();
+            }
+        } catch (StatusRuntimeException failed) {
+            move.progress().say(
+                    "warning: the leases of the target may expire until this command runs again: "
+                            + Calls.text(failed));
         }
     }
 
@@ -112,6 +157,7 @@ public final class Follow {
     /* Returns once the target no longer follows. */
     private void follow(Look look) {
         requireGuard();
+        warnOnce();
         revision = move.histories().equalRevision();
         Target target = move.newTarget();
         try {
@@ -128,6 +174,15 @@ public final class Follow {
             } catch (NeedsSnapshot gap) {
                 fill(target, Calls.text(gap));
             }
+        }
+    }
+
+    private void warnOnce() {
+        if (!hasWarned) {
+            StrandedClients clients = new StrandedClients(move);
+            Stream.of(clients.ofVersion2(), clients.withCertificates()).flatMap(Optional::stream)
+                    .forEach(fact -> move.progress().say("warning: " + fact));
+            hasWarned = true;
         }
     }
 
@@ -158,9 +213,12 @@ public final class Follow {
         Changes next = changes != null && changes.continues(revision)
                 && move.source().hasRunSince(watchedRuns) ? changes : watchAgain();
         move.progress().say("following from revision " + revision);
-        Leases leases = new Leases(move, target);
+        Leases leases = new Leases(move, target,
+                move.target().isJangada() ? ignored -> {} : renewals::granted);
+        LagReports reports = new LagReports(move);
         while (move.isFollowing()) {
             copyRest(target, leases);
+            reports.reached(revision);
             for (Deadline end = Calls.deadline(ROUND); !end.isExpired();) {
                 replay(next.after(revision, REVISIONS_MAX, end), target, leases);
             }
@@ -181,7 +239,7 @@ public final class Follow {
             List<Step> steps = Step.isLarge(rest.getFirst())
                     ? List.of(Step.ofLarge(rest.getFirst(), move.target()))
                     : rest.stream().takeWhile(one -> !Step.isLarge(one)).map(Step::of).toList();
-            leases.grantFor(rest.subList(0, steps.size()));
+            steps = steps.subList(0, leases.grantFor(rest.subList(0, steps.size())));
             for (int done = 0; done < steps.size();) {
                 done += target.replay(steps.subList(done, steps.size()));
                 move.histories().areEqualUpTo(revision + done);
@@ -199,6 +257,7 @@ public final class Follow {
             target.copyUsers();
             move.progress().say("copied the users and roles");
         }
+        leases.forgetOldestTtls();
         leases.copy();
         move.copyCompaction(target, revision);
         if (hashes != null && hashes.isDone()) {

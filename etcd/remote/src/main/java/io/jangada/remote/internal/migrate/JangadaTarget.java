@@ -49,7 +49,9 @@ final class JangadaTarget implements Target {
         }
         SourceMembers members = SourceMembers.newBuilder()
                 .addAllEndpoints(move.source().client().endpoints())
-                .addAllRuns(move.source().runs()).build();
+                .addAllRuns(move.source().runs())
+                .setCurrentAtMillis(standing.record().getSourceMembers().getCurrentAtMillis())
+                .build();
         // A cluster with members of release 11432c9b refuses this.
         Calls.unless(Status.Code.FAILED_PRECONDITION,
                 () -> side.change(change().setSourceMembers(members)));

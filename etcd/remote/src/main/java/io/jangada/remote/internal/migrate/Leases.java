@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.migrate;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.remote.internal.output.GoText;
@@ -8,11 +9,14 @@ import io.jangada.remote.internal.reader.Changes.Revision;
 import io.jangada.remote.internal.reader.LeaseReader;
 import io.jangada.remote.internal.reader.Side;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the leases of the target equal to the source's. No watch shows them, so this compares their lists. */
@@ -22,14 +26,22 @@ final class Leases {
 
     /** etcd raises a TTL to one and a half election timeouts, each of at most 50 s (etcd: NewServer, maxElectionMs). */
     private static final long RAISED_TTL_SECONDS_MAX = 75;
+    private static final int REREAD_LEASES_MAX = 32;
 
     private final Move move;
     private final Target target;
-    /* The TTLs in seconds, by ID. Each is read once. */
-    private final Map<Long, Long> atSource = new HashMap<>();
+    private final Consumer<Set<Long>> onGrant;
+    /* The TTLs in seconds, by ID. A client can grant an ID again with another TTL, and the list of IDs does not show that. */
+    private final Map<Long, Long> atSource = new LinkedHashMap<>();
     private final Map<Long, Long> atTarget = new HashMap<>();
 
     Leases(Move move, Target target) {
+        this(move, target, ignored -> {});
+    }
+
+    /** @param onGrant gets the IDs that the target may have granted just now */
+    Leases(Move move, Target target, Consumer<Set<Long>> onGrant) {
+        this.onGrant = onGrant;
         this.move = move;
         this.target = target;
         read();
@@ -38,7 +50,13 @@ final class Leases {
     /** Reads both lists. The target's comes first: then a lease that only the target has is one that has ended. */
     void read() {
         read(move.target(), atTarget);
+        atSource.keySet().removeIf(id -> !isCopied(id)); // Never copy an outdated TTL.
         read(move.source(), atSource);
+    }
+
+    /** Makes the next {@link #read} ask again for the TTLs that it read longest ago. */
+    void forgetOldestTtls() {
+        atSource.keySet().stream().limit(REREAD_LEASES_MAX).toList().forEach(atSource::remove);
     }
 
     private static void read(Side side, Map<Long, Long> known) {
@@ -51,16 +69,56 @@ final class Leases {
         known.putAll(LeaseReader.ttls(side, Sets.difference(ids, known.keySet())));
     }
 
-    /** Grants the leases that the keys of {@code revisions} need. */
-    void grantFor(List<Revision> revisions) {
-        Set<Long> missing = revisions.stream().flatMap(revision -> revision.events().stream())
-                .map(event -> event.getKv().getLease())
-                .filter(id -> id != 0 && !atTarget.containsKey(id)).collect(Collectors.toSet());
-        readTtls(move.source(), missing, atSource);
-        Map<Long, Long> granted = missing.stream().collect(
-                Collectors.toMap(id -> id, id -> atSource.getOrDefault(id, ENDED_TTL_SECONDS)));
-        target.changeLeases(granted, Set.of());
-        atTarget.putAll(granted);
+    /**
+    * Grants the leases that the keys of {@code revisions} need. Returns how many of the revisions the target may now apply; at least one.
+    *
+    * <p>etcd can replace a lease only while it has no keys. For an ID that was granted again, the last such moment is just before the
+    * first put with the new lease. A standby can change a TTL at any time.
+    */
+    int grantFor(List<Revision> revisions) {
+        Set<Long> asked = revisions.stream().flatMap(Leases::usedBy)
+                .filter(id -> !move.target().isJangada() || !atTarget.containsKey(id))
+                .collect(Collectors.toSet());
+        atSource.keySet().removeAll(asked);
+        readTtls(move.source(), asked, atSource);
+        if (!move.target().isJangada()) { // etcd ignores the grant of a lease that it has.
+            readTtls(move.target(), asked, atTarget);
+        }
+        Map<Long, Long> missing = Maps.toMap(Sets.difference(asked, atTarget.keySet()),
+                this::wantedTtl);
+        change(missing, Set.of());
+        atTarget.putAll(missing);
+
+        Set<Long> outdated = usedBy(revisions.getFirst()).filter(this::hasOtherTtl)
+                .collect(Collectors.toSet());
+        if (!outdated.isEmpty()) {
+            change(Maps.toMap(outdated, this::wantedTtl), outdated);
+            readTtls(move.target(), outdated, atTarget);
+        }
+        return 1 + (int) revisions.stream().skip(1)
+                .takeWhile(one -> usedBy(one).noneMatch(this::hasOtherTtl)).count();
+    }
+
+    private static Stream<Long> usedBy(Revision revision) {
+        return revision.events().stream().map(event -> event.getKv().getLease())
+                .filter(id -> id != 0);
+    }
+
+    private long wantedTtl(long id) {
+        return atSource.getOrDefault(id, ENDED_TTL_SECONDS);
+    }
+
+    private boolean hasOtherTtl(long id) {
+        return atSource.containsKey(id) && !isCopied(id);
+    }
+
+    private void change(Map<Long, Long> granted, Set<Long> ended) {
+        try {
+            target.changeLeases(granted, ended);
+            atTarget.keySet().removeAll(ended);
+        } finally {
+            onGrant.accept(granted.keySet());
+        }
     }
 
     /** A replay has revoked a lease at the target. */
@@ -78,8 +136,7 @@ final class Leases {
         Optional<String> difference = Sets.union(granted.keySet(), ended).stream().findFirst().map(
                 id -> "lease " + GoText.lease(id) + " " + describe(atSource.get(id))
                         + " at the source, and " + describe(atTarget.get(id)) + " at the target");
-        target.changeLeases(granted, ended);
-        atTarget.keySet().removeAll(ended);
+        change(granted, ended);
         return difference;
     }
 

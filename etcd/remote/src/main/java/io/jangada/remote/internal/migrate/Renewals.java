@@ -32,6 +32,7 @@ final class Renewals implements Runnable {
     private final Side side;
     private volatile boolean isAboutToFollow;
     private final Map<Long, Deadline> due = new ConcurrentHashMap<>();
+    private final Set<Long> granted = ConcurrentHashMap.newKeySet();
 
     Renewals(Side side) {
         this.side = side;
@@ -64,6 +65,11 @@ final class Renewals implements Runnable {
         isAboutToFollow = now;
     }
 
+    /** Makes these leases due. An earlier lease with the same ID may have had a longer TTL. Any thread. */
+    void granted(Set<Long> ids) {
+        granted.addAll(ids);
+    }
+
     private static boolean movesLeader(Side side, MoveLeaderRequest request) {
         try {
             MaintenanceGrpc.newBlockingStub(side.channel()).moveLeader(request);
@@ -93,6 +99,10 @@ final class Renewals implements Runnable {
 
     /* Renews the leases that have used a quarter of their time. */
     private void renewDue() {
+        for (Long id : List.copyOf(granted)) { // No renewal is under way now, so none can set the old time again.
+            granted.remove(id);
+            due.remove(id);
+        }
         Set<Long> all = LeaseReader.ids(side);
         due.keySet().retainAll(all);
         List<Long> ids = all.stream()

@@ -194,7 +194,8 @@ public final class Switch {
 
     private void openTarget(Look look) {
         Side target = move.target();
-        if (!look.target().isOpen()) {
+        boolean wasOpen = look.target().isOpen() && !EtcdGuard.isMarked(target);
+        if (!wasOpen) {
             access.open(target, look.target());
         }
         Standing after = Standing.of(target);
@@ -206,7 +207,7 @@ public final class Switch {
                             + " rights, grant them again.");
         }
         move.progress().say("the target is open for writes, at revision " + after.revision() + ". "
-                + (look.target().isOpen()
+                + (wasOpen
                         ? "It was open before, so check that it has your data."
                         : look.spelledOut(
                                 "It lacks the writes that it had not received. If the source comes back, keep its clients away, and run `switch`.")));
