@@ -5,6 +5,7 @@ import io.jangada.network.HostPort;
 import io.jangada.network.PeerAddress;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
@@ -22,6 +23,7 @@ final class AddressProbe implements Dialer.Attempt {
     private final EventLoop loop;
     private final Patience patience;
     private final CompletableFuture<Optional<HostPort>> found = new CompletableFuture<>();
+    private final StringJoiner failures = new StringJoiner("; ");
     private int position;
 
     /** @param isInUse whether an address is known to lead to the member now, so that it needs no connection */
@@ -48,6 +50,11 @@ final class AddressProbe implements Dialer.Attempt {
         return found;
     }
 
+    /** Why the addresses have failed. Any thread may call this once the probe has ended. */
+    String failures() {
+        return failures.toString();
+    }
+
     private void tryAddress() {
         if (position == member.addresses().size()) {
             found.complete(Optional.empty());
@@ -71,6 +78,7 @@ final class AddressProbe implements Dialer.Attempt {
         if (reason.contains(Acceptor.OWN_ID)) {
             found.complete(Optional.of(address()));
         } else {
+            failures.add(reason);
             position++;
             tryAddress();
         }

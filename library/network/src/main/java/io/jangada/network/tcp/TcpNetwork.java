@@ -356,6 +356,23 @@ public final class TcpNetwork implements Network {
                 runtime.loops().next(), Patience.full(limits.times())).start();
     }
 
+    /**
+     * Tries whether a new connection to {@code peer} would pass, with the TLS files that both ends have now. The open connections stay.
+     * Any thread; does not block.
+     *
+     * @return why all of the peer's addresses fail; empty if one passes, the peer is unknown, or this network is not running
+     */
+    public CompletableFuture<Optional<String>> tryConnection(long peer) {
+        Optional<PeerAddress> known = address(peer);
+        if (known.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        var probe = new AddressProbe(known.get(), address -> false, dialer, runtime.loops().next(),
+                Patience.full(limits.times()));
+        return probe.start().thenApply(found -> Optional.of(probe.failures())
+                .filter(failures -> found.isEmpty() && !failures.isEmpty()));
+    }
+
     private boolean isInUse(long member, HostPort address) {
         PeerLink link = links.get(member);
         return member == identity.memberId()

@@ -28,9 +28,11 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
@@ -106,6 +108,23 @@ public final class TestAuthority {
     /** Like {@link #mutual}, with a certificate that has expired. */
     public PeerTls expired(String commonName, String... hosts) throws IOException {
         return issue(commonName, -DAY_SECONDS / 2, hosts);
+    }
+
+    /** Like {@link #mutual}, with a certificate that only the accepting end may show. */
+    public PeerTls serverOnly(String commonName, String... hosts) throws IOException {
+        return restricted(commonName, KeyPurposeId.id_kp_serverAuth, hosts);
+    }
+
+    /** Like {@link #mutual}, with a certificate that only the dialing end may show. */
+    public PeerTls clientOnly(String commonName, String... hosts) throws IOException {
+        return restricted(commonName, KeyPurposeId.id_kp_clientAuth, hosts);
+    }
+
+    private PeerTls restricted(String commonName, KeyPurposeId usage, String... hosts)
+            throws IOException {
+        KeyFiles files = issue(commonName, Wish.of(pair("EC", 256), hosts)
+                .with(Wish.extension(Extension.extendedKeyUsage, new ExtendedKeyUsage(usage))));
+        return PeerTls.mutual(files.certificateFile(), files.keyFile(), file);
     }
 
     private PeerTls issue(String commonName, long seconds, String... hosts) throws IOException {

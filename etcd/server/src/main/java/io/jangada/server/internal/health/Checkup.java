@@ -33,6 +33,7 @@ public final class Checkup {
     private final Executor background;
     private final Supplier<Stored> reading;
     private final Function<Stored, Facts> observing;
+    private final PeerTrials trials;
     private Stored stored = Stored.UNKNOWN;
     private boolean isReading;
     /** The report that callers wait for. */
@@ -45,12 +46,12 @@ public final class Checkup {
      * @param observing runs on {@code loop}
      */
     Checkup(EventLoop loop, Executor background, Supplier<Stored> reading,
-            Function<Stored, Facts> observing,
-            Report first) {
+            Function<Stored, Facts> observing, PeerTrials trials, Report first) {
         this.loop = loop;
         this.background = background;
         this.reading = reading;
         this.observing = observing;
+        this.trials = trials;
         latest = first;
     }
 
@@ -63,10 +64,12 @@ public final class Checkup {
      */
     public static Checkup start(LocalMember member, RaftHost host, Map<String, TlsContexts> tls,
             Executor background, Scheduler scheduler, RecentClients clients) {
-        Observation observation = new Observation(member, host, scheduler, clients);
+        PeerTrials trials = PeerTrials.of(host.network(), tls.containsKey("peers"), member.loop());
+        Observation observation = new Observation(member, host, scheduler, clients, trials);
         Checkup checkup = new Checkup(member.loop(), background, () -> Stored.read(member, tls),
-                observation::facts, new Report(member.memberId(), List.of(), List.of()));
+                observation::facts, trials, new Report(member.memberId(), List.of(), List.of()));
         member.loop().execute(() -> checkup.tick(0, observation::tick));
+        member.loop().execute(trials::repeat);
         return checkup;
     }
 
@@ -86,6 +89,13 @@ public final class Checkup {
     /** A new report, within {@link #PATIENCE}. The server loop completes it. */
     public CompletableFuture<Report> fresh() {
         return CompletableFuture.completedFuture(this).thenComposeAsync(Checkup::next, loop);
+    }
+
+    /** A new report, after the member has tried new connections to its peers. The server loop completes it. */
+    CompletableFuture<Report> afterTrials() {
+        return CompletableFuture.completedFuture(trials)
+                .thenComposeAsync(PeerTrials::nextRound, loop)
+                .thenCompose(ended -> fresh());
     }
 
     private CompletableFuture<Report> next() {

@@ -34,13 +34,16 @@ final class Observation {
     private final History history;
     private final Scheduler scheduler;
     private final LoadHistory load;
+    private final PeerTrials trials;
     /** The committed entries that each follower lacked, when this member last looked as the leader. */
     private Map<Long, Long> lacking = Map.of();
 
-    Observation(LocalMember member, RaftHost host, Scheduler scheduler, RecentClients clients) {
+    Observation(LocalMember member, RaftHost host, Scheduler scheduler, RecentClients clients,
+            PeerTrials trials) {
         this.member = member;
         this.host = host;
         this.scheduler = scheduler;
+        this.trials = trials;
         load = new LoadHistory(clients, new RefusalLog(Loggers.named("Load"), member.nanos()));
         condition = GroupInternals.of(member.node());
         electionTimeout = Duration.ofMillis(member.config().electionTimeoutMillis());
@@ -135,7 +138,8 @@ final class Observation {
 
     private List<PeerFacts> peers(StoreFacts store) {
         return host.network().stats().stream().map(peer -> new PeerFacts(store.name(peer.id()),
-                peer.isConnected() ? "" : peer.connection().lastFailure(), host.version(peer.id())))
+                peer.isConnected() ? "" : peer.connection().lastFailure(), host.version(peer.id()),
+                peer.isConnected() ? trials.failure(PeerTrials.Link.of(peer)) : ""))
                 .sorted(Comparator.comparing(PeerFacts::name)).toList();
     }
 

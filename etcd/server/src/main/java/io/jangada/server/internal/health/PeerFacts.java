@@ -11,8 +11,9 @@ import java.util.Map;
  * @param name the other member's name; its ID if it has none
  * @param failure why it is not connected; empty if it is, or if no attempt has failed yet
  * @param version the version of commands and state that it knows; 0 if it has not told
+ * @param trialFailure why a new connection would fail, although it is connected; otherwise empty
  */
-record PeerFacts(String name, String failure, int version) {
+record PeerFacts(String name, String failure, int version, String trialFailure) {
 
     private static final String RESTORED = "One of the two was restored or forced, and the other was not, or at"
             + " another time. Stop the members that have the wrong data.";
@@ -46,6 +47,10 @@ record PeerFacts(String name, String failure, int version) {
     private static final String SILENT = "If this lasts or repeats, look for an overloaded machine, or a network that"
             + " loses packets.";
 
+    PeerFacts(String name, String failure, int version) {
+        this(name, failure, version, "");
+    }
+
     List<Finding> judge(String own, int ownVersion) {
         List<Finding> found = new ArrayList<>();
         if (!failure.isEmpty()) {
@@ -56,6 +61,9 @@ record PeerFacts(String name, String failure, int version) {
                             .findFirst()
                             .orElse("Start that member, and open its peer port in the firewall.")));
         }
+        if (!trialFailure.isEmpty()) {
+            found.add(failedTrial(own));
+        }
         // The words are the same on each newer member, so that a list of all findings has them once.
         if (version != 0 && version < ownVersion) {
             found.add(Finding.warning(Check.VERSIONS,
@@ -64,5 +72,16 @@ record PeerFacts(String name, String failure, int version) {
                     "Finish the upgrade, one member at a time."));
         }
         return found;
+    }
+
+    private Finding failedTrial(String own) {
+        String text = "a new connection from " + own + " to " + name + " would fail: "
+                + trialFailure;
+        String advice = "Restart no member now: only the open connection still works. ";
+        return trialFailure.contains("certificate") || trialFailure.contains("TLS failed")
+                ? Finding.warning(Check.CERTIFICATES, text,
+                        advice + "Repair the peer certificates, CA files or revocation lists of the two members.")
+                : Finding.warning(Check.PEERS, text,
+                        advice + "Read the other member's log, and check the DNS and the firewall.");
     }
 }

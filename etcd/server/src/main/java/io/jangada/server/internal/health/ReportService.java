@@ -74,7 +74,7 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
 
         void findings(StreamObserver<StringValue> out) {
             Caller caller = Caller.current();
-            send(reports.checkup.fresh().thenApply(
+            send(reports.checkup.afterTrials().thenApply(
                     report -> isAdministrator.test(caller) ? report.forAdministrator() : report)
                     .thenApply(report -> report.json().toString()), out);
         }

@@ -3,6 +3,7 @@ package io.jangada.server.internal.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.VirtualEventLoops;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,12 +20,14 @@ class CheckupTest {
     private final Deque<Runnable> readings = new ArrayDeque<>();
     private final Observed member = new Observed();
     private Supplier<Stored> disk = () -> Stored.UNKNOWN;
-    private final Checkup checkup = new Checkup(loops.loop("server", failure -> {
+    private final EventLoop loop = loops.loop("server", failure -> {
         throw new AssertionError(failure);
-    }), readings::add, () -> disk.get(), stored -> {
+    });
+    private final Checkup checkup = new Checkup(loop, readings::add, () -> disk.get(), stored -> {
         member.store = stored.store();
         return member.facts();
-    }, new Report(1, List.of(), List.of()));
+    }, new PeerTrials(loop, List::of, peer -> new CompletableFuture<>()),
+            new Report(1, List.of(), List.of()));
 
     private Report readAtOnce() {
         CompletableFuture<Report> report = checkup.fresh();
