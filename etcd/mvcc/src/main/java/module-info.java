@@ -9,4 +9,7 @@ module io.jangada.mvcc {
 
     exports io.jangada.mvcc;
     exports io.jangada.mvcc.backend;
+
+    // Not API. The server may be on the class path, which a qualified export cannot name.
+    exports io.jangada.mvcc.internal;
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.mvcc.backend.BackendReader;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
+import io.jangada.mvcc.internal.KeySpaces;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -224,6 +225,11 @@ public final class ReadView implements AutoCloseable {
         if (bumpRow.isPresent()) {
             visitor.change(bumpRow.get(), ByteString.EMPTY);
         }
+    }
+
+    /** The live bytes of each key with {@code prefix}, valid while this view is open. Reads nothing yet. For the server; not API. */
+    public KeySpaces keySpaces(ByteString prefix) {
+        return new ChainWalk(reads, prefix);
     }
 
     /** The rows of {@code table}: see {@link BackendReader#cursor}. */

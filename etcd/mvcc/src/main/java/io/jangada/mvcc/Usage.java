@@ -33,6 +33,11 @@ record Usage(long historyBytes, long leases) {
         return CHANGE_OVERHEAD_BYTES + put.wholeBytes();
     }
 
+    /** The space for {@code version}, which may come from HISTORY or from CURRENT. */
+    static int changeBytes(Version version) {
+        return CHANGE_OVERHEAD_BYTES + version.keyValueBytes();
+    }
+
     /** The space of the whole database. */
     long bytes() {
         return EMPTY_BYTES + Math.max(0, historyBytes + LEASE_BYTES * leases);

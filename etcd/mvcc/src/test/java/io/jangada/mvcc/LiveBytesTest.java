@@ -9,6 +9,8 @@ import io.jangada.mvcc.backend.BackendSnapshot;
 import io.jangada.mvcc.backend.Batch;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.mvcc.backend.Table;
+import io.jangada.mvcc.internal.KeySpace;
+import io.jangada.mvcc.internal.KeySpaces;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -77,6 +79,44 @@ final class LiveBytesTest {
             assertThat(store.dbSizeInUseBytes()).as("seed %d, step %d", seed, i)
                     .isEqualTo(StoredRows.liveBytes(store));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void keysAddUpToTheLiveBytesAndPredictACompaction(long seed) {
+        Random random = new Random(seed);
+        write(txn -> txn.grantLease(1, 60));
+        for (int round = 0; round < 40; round++) {
+            fill(1, random.nextInt(2 * Version.REPEATED_BYTES_MAX));
+            for (int i = random.nextInt(20); i > 0; i--) {
+                write(txn -> changeAtRandom(txn, random));
+            }
+            List<KeySpace> keys = keySpaces(random);
+            long bytes = store.dbSizeInUseBytes();
+            assertThat(keys.stream().mapToLong(KeySpace::bytes).sum()).as("seed %d", seed)
+                    .isEqualTo(bytes - Usage.EMPTY_BYTES - Usage.LEASE_BYTES);
+
+            long keptBytes = bytes - keys.stream().mapToLong(KeySpace::compactableBytes).sum();
+            compact();
+            store.compactStep(1 + random.nextInt(10));
+            assertThat(keySpaces(random).stream().mapToLong(KeySpace::bytes).sum())
+                    .isLessThanOrEqualTo(
+                            store.dbSizeInUseBytes() - Usage.EMPTY_BYTES - Usage.LEASE_BYTES);
+            finishCompaction();
+            assertThat(store.dbSizeInUseBytes()).as("seed %d", seed).isEqualTo(keptBytes);
+        }
+    }
+
+    private List<KeySpace> keySpaces(Random random) {
+        List<KeySpace> keys = new ArrayList<>();
+        try (ReadView view = store.view()) {
+            KeySpaces walk = view.keySpaces(ByteString.EMPTY);
+            while (walk.step(random::nextBoolean, keys::add)) {
+                assertThat(walk.inUseBytes()).isEqualTo(store.dbSizeInUseBytes());
+            }
+        }
+        assertThat(keys).extracting(KeySpace::key).doesNotHaveDuplicates();
+        return keys;
     }
 
     private static void changeAtRandom(WriteTxn txn, Random random) {

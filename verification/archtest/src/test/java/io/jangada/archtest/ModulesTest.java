@@ -32,7 +32,7 @@ class ModulesTest {
             "io.jangada.network.internal", "io.jangada.network.files.internal",
             "io.jangada.network.pem.internal", "io.jangada.raftnode.internal",
             "io.jangada.raftnode.status.internal", "io.jangada.raftnode.trace.internal",
-            "io.jangada.raftnode.wire.internal");
+            "io.jangada.raftnode.wire.internal", "io.jangada.mvcc.internal");
 
     @ParameterizedTest
     @FieldSource("MODULES")

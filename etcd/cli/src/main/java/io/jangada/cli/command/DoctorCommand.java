@@ -5,6 +5,7 @@ import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.doctor.ClusterChecks;
 import io.jangada.cli.doctor.Findings;
 import io.jangada.cli.doctor.Survey;
+import io.jangada.cli.internal.space.SpaceFindings;
 import io.jangada.remote.internal.output.CommandFailure;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -28,7 +29,9 @@ public final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         return client.run((etcd, printer) -> {
-            Findings findings = new ClusterChecks(Survey.of(etcd)).findings();
+            Survey survey = Survey.of(etcd);
+            Findings findings = SpaceFindings.explained(new ClusterChecks(survey).findings(),
+                    survey, etcd);
             printer.print(findings);
             if (findings.exitCode() != 0) {
                 throw CommandFailure.ofProgram("", findings.exitCode());

@@ -72,7 +72,7 @@ final class Rules {
         add(rules, "jangada.Traces/", Holds.ONCE, Rules::anyUser, "List");
         add(rules, "jangada.Health/", Holds.ONCE, Rules::anyUser, "Findings");
         add(rules, "jangada.Health/", Holds.ONCE, Rules::nothing, "Levels");
-        add(rules, "jangada.Health/", Holds.WHILE_ANSWERED, Rules::root, "Clients");
+        add(rules, "jangada.Health/", Holds.WHILE_ANSWERED, Rules::root, "Clients", "Space");
         // Reflection reveals only the published interface.
         add(rules, "grpc.reflection.v1.ServerReflection/", Holds.ONCE, Rules::nothing,
                 "ServerReflectionInfo");

@@ -22,7 +22,7 @@ public final class LearnerGuard implements ServerInterceptor {
     private static final Set<String> SERVED = Set.of(
             MaintenanceGrpc.getStatusMethod().getFullMethodName(),
             MaintenanceGrpc.getSnapshotMethod().getFullMethodName(),
-            ReportService.CLIENTS.getFullMethodName(),
+            ReportService.CLIENTS.getFullMethodName(), ReportService.SPACE.getFullMethodName(),
             ReportService.FINDINGS.getFullMethodName(), ReportService.LEVELS.getFullMethodName());
     private static final String RANGE = KVGrpc.getRangeMethod().getFullMethodName();
 

@@ -7,6 +7,7 @@ import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.console.Console;
 import io.jangada.server.console.ConsoleFiles;
 import io.jangada.server.internal.ConsoleHeaders;
+import io.jangada.server.internal.health.ReportService;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Set;
@@ -29,6 +30,9 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers users,
     private static final String PATH = "/console";
     private static final String API = "api/";
     private static final String V3 = "v3/";
+    /** etcd's JSON API has no such method, so only the console gets it. */
+    private static final GatewayRoute SPACE = new GatewayRoute(
+            GatewayRoutes.ofMessages(ReportService.SPACE));
     private static final Set<String> OWN_SITE = Set.of("", ConsoleUsers.OWN_PAGE, "none");
 
     @Override
@@ -67,7 +71,7 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers users,
     }
 
     private void call(HttpExchange exchange, String method) {
-        GatewayRoute route = Gateway.route("/" + V3 + method);
+        GatewayRoute route = method.equals("space") ? SPACE : Gateway.route("/" + V3 + method);
         if (gateway == null || route == null) {
             HttpRoutes.notFound(exchange);
         } else if (isOwn(exchange)) {

@@ -30,7 +30,7 @@ record ConsoleUsers(boolean isOn, ConsoleMode mode) {
     /** The methods that the page calls if it only reads. */
     private static final Set<String> READS = Set.of("kv/range", "watch", "lease/leases",
             "lease/timetolive", "auth/status", "auth/user/list", "auth/user/get", "auth/role/list",
-            "auth/role/get", "cluster/member/list", "maintenance/status");
+            "auth/role/get", "cluster/member/list", "maintenance/status", "space");
 
     /** The user for a call of {@code method}. If the console may not edit, the certificate counts only for methods that read. */
     Optional<String> of(HttpExchange exchange, String method) {

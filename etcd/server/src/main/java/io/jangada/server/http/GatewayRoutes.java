@@ -107,7 +107,7 @@ final class GatewayRoutes {
     }
 
     @SuppressWarnings("unchecked") // All requests and answers of generated services are messages.
-    private static MethodDescriptor<Message, Message> ofMessages(MethodDescriptor<?, ?> method) {
+    static MethodDescriptor<Message, Message> ofMessages(MethodDescriptor<?, ?> method) {
         return (MethodDescriptor<Message, Message>) method;
     }
 }

@@ -1,10 +1,11 @@
-// The third view: keys, leases, users and roles, by the JSON API. It edits only where the member's flag allows that.
+// The third view: keys, their space, leases, users and roles, by the JSON API. It edits only where the member's flag allows that.
 import {askForLogin, isLoggedIn} from "./api.js";
 import {visible} from "./data-bytes.js";
 import {alertLine, attempt, button, latest} from "./data-controls.js";
 import {keysPart} from "./data-keys.js";
 import {leasesPart} from "./data-leases.js";
 import {readRights} from "./data-rights.js";
+import {spacePart, stopScan} from "./data-space.js";
 import {usersPart} from "./data-users.js";
 import {fill, h} from "./dom.js";
 
@@ -37,10 +38,12 @@ function parts(rights) {
     keys = {user: rights.user, part: keysPart(rights)};
   }
   const place = h("div");
-  const choices = Object.entries({Keys: keys.part, Leases: leasesPart(rights), "Users and roles": usersPart(rights)}).map(([name, part]) => {
+  const all = {Keys: keys.part, Space: spacePart(rights), Leases: leasesPart(rights), "Users and roles": usersPart(rights)};
+  const choices = Object.entries(all).map(([name, part]) => {
     const choice = button(name, () => {
       choices.forEach(one => one.setAttribute("aria-pressed", String(one === choice)));
       fill(place, part.element);
+      stopScan();
       part.load();
     });
     return choice;
@@ -78,6 +81,7 @@ export function dataView({about}) {
     start,
     stop() {
       starting.stop();
+      stopScan();
       keys?.part.stop();
       keys = keys?.part.isChanged() ? keys : null;
     },

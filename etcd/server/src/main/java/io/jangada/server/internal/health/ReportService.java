@@ -11,18 +11,21 @@ import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.internal.SpaceRequest;
+import io.jangada.api.internal.SpaceResponse;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.internal.load.ClientOrder;
 import io.jangada.server.internal.load.RecentClients;
 import io.jangada.server.internal.load.TopClients;
+import io.jangada.server.internal.space.SpaceService;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Tells clients the member's {@link Report} and its heaviest clients, as JSON. etcd has no such service. A log-in needs a majority and room
- * on the disks, so one method needs no user.
+ * Tells clients the member's {@link Report} and its heaviest clients, as JSON, and what fills the quota.
+ * etcd has no such service. A log-in needs a majority and room on the disks, so one method needs no user.
  *
  * @param checkup judges the member
  * @param clients the load of each client
@@ -44,24 +47,33 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
     public static final MethodDescriptor<StringValue, StringValue> CLIENTS = method("Clients",
             StringValue.getDefaultInstance());
 
+    /** For administrators: one step of a scan that tells what fills the quota. */
+    public static final MethodDescriptor<SpaceRequest, SpaceResponse> SPACE = method("Space",
+            SpaceRequest.getDefaultInstance(), SpaceResponse.getDefaultInstance());
+
     private static <T extends Message> MethodDescriptor<T, StringValue> method(String name,
             T request) {
-        return MethodDescriptor.<T, StringValue>newBuilder()
+        return method(name, request, StringValue.getDefaultInstance());
+    }
+
+    private static <T extends Message, R extends Message> MethodDescriptor<T, R> method(String name,
+            T request, R response) {
+        return MethodDescriptor.<T, R>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, name))
                 .setRequestMarshaller(ProtoUtils.marshaller(request))
-                .setResponseMarshaller(ProtoUtils.marshaller(StringValue.getDefaultInstance()))
+                .setResponseMarshaller(ProtoUtils.marshaller(response))
                 .build();
     }
 
     /** The gRPC service. */
-    public BindableService service(Predicate<Caller> isAdministrator) {
-        return new Methods(this, isAdministrator);
+    public BindableService service(Predicate<Caller> isAdministrator, SpaceService scans) {
+        return new Methods(this, isAdministrator, scans);
     }
 
     /* The registry serves a method only if the class declares one with its name. */
     private record Methods(ReportService reports,
-            Predicate<Caller> isAdministrator) implements BindableService {
+            Predicate<Caller> isAdministrator, SpaceService scans) implements BindableService {
         @Override
         public ServerServiceDefinition bindService() {
             return ServerServiceDefinition.builder(NAME)
@@ -69,6 +81,7 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
                             ServerCalls.asyncUnaryCall((ignored, out) -> findings(out)))
                     .addMethod(LEVELS, ServerCalls.asyncUnaryCall((ignored, out) -> levels(out)))
                     .addMethod(CLIENTS, ServerCalls.asyncUnaryCall(this::clients))
+                    .addMethod(SPACE, ServerCalls.asyncUnaryCall(this::space))
                     .build();
         }
 
@@ -87,6 +100,10 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
                                     + Finding.cut(order.getValue()) + "\", only by "
                                     + String.join(", ", ClientOrder.labels()))
                             .asRuntimeException()));
+        }
+
+        void space(SpaceRequest request, StreamObserver<SpaceResponse> out) {
+            scans.answer(request, out);
         }
 
         void levels(StreamObserver<StringValue> out) {

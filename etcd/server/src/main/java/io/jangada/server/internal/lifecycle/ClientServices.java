@@ -38,6 +38,7 @@ import io.jangada.server.grpc.SlowRequests;
 import io.jangada.server.grpc.TraceService;
 import io.jangada.server.internal.health.ReportService;
 import io.jangada.server.internal.lifecycle.Guards.Guard;
+import io.jangada.server.internal.space.SpaceService;
 import io.jangada.server.internal.standby.StandbyGuard;
 import io.jangada.server.internal.standby.StandbyService;
 import io.jangada.server.leader.LeaderCalls;
@@ -62,6 +63,7 @@ final class ClientServices implements AutoCloseable {
     private final SnapshotStreams snapshots;
     private final WatchService watch;
     private final LongRanges ranges;
+    private final SpaceService space;
 
     /**
      * The objects that a member's services share.
@@ -99,6 +101,7 @@ final class ClientServices implements AutoCloseable {
         LeaseService lease = new LeaseService(member, quota, new SecureRandom(),
                 parts.leader());
         ranges = new LongRanges();
+        space = SpaceService.start(member, new SecureRandom());
         access = new AccessGuard(auth, member.store(), parts.tokens(),
                 member::readIndex,
                 config.tls().users() == TlsConfig.CertificateUse.USER
@@ -118,7 +121,7 @@ final class ClientServices implements AutoCloseable {
                         parts.corruption()::hashBeforeCompaction),
                 new HealthService(member), new StandbyService(member, auth),
                 new TraceService(parts.traces(), access),
-                parts.reports().service(access::isRoot),
+                parts.reports().service(access::isRoot, space),
                 ProtoReflectionServiceV1.newInstance());
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
         guards = newGuards(parts, access, threads);
@@ -166,6 +169,7 @@ final class ClientServices implements AutoCloseable {
     public void close() {
         snapshots.close();
         ranges.close();
+        space.close();
         passwords.close();
     }
 }

@@ -23,7 +23,7 @@ public final class Rates {
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Set<String> ALWAYS = Set.of(
             // The operator may have the same address or certificate as the client that floods.
-            "jangada.Health/Findings", "jangada.Health/Clients",
+            "jangada.Health/Findings", "jangada.Health/Clients", "jangada.Health/Space",
             LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(),
             MaintenanceGrpc.getStatusMethod().getFullMethodName(),
             HealthGrpc.getCheckMethod().getFullMethodName(),
