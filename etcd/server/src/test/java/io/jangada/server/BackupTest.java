@@ -487,6 +487,20 @@ class BackupTest {
         }
     }
 
+    /** An open view would keep the database locked. */
+    @Test
+    void unreadBackupFreesItsViewWhenTheMemberStops() throws Exception {
+        ServerConfig config = OneMember.config(folder.resolve("unread")).build();
+        try (OneMember serving = OneMember.start(config)) {
+            writeMoreThanAWindow(serving);
+            HeldCall.begin(serving);
+            serving.server().close();
+            try (OneMember again = OneMember.start(config)) {
+                assertThat(isSaved(again)).isTrue();
+            }
+        }
+    }
+
     @Test
     void raisedRevisionEndsOldWatchesAndReads() throws Exception {
         var config = OneMember.config(folder.resolve("raised")).build();

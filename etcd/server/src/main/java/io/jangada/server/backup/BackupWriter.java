@@ -14,15 +14,13 @@ import io.jangada.server.apply.Members;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.Versions;
-import io.jangada.wal.SnapshotStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * Writes a state as etcd's database, with the version of its format, as etcd 3.7 does (etcd: schema.go, MetaStorageVersionName). It omits
@@ -32,41 +30,26 @@ import java.util.function.LongSupplier;
  * deletion. For one thread, which it blocks.
  */
 final class BackupWriter {
-    /** The free disk space is checked after this many bytes of rows. */
-    private static final long CHECK_BYTES = 4 << 20;
-    /** An fsync follows this many checks. Gigabytes of dirty pages would fill the member's memory, and hold up the log's fsyncs. */
-    private static final int CHECKS_PER_FORCE = 8;
-
     private final ReadView view;
     private final BooleanSupplier cancelled;
-    private final LongSupplier freeBytes;
-    private final FileChannel file;
     private final BoltWriter out;
-    private long checkCount;
     private long lastRevision;
-    /** The bytes of rows since the last check of the free space. */
-    private long rowBytes = CHECK_BYTES;
 
-    private BackupWriter(ReadView view, BooleanSupplier cancelled, LongSupplier freeBytes,
-            FileChannel file) throws IOException {
+    private BackupWriter(ReadView view, BooleanSupplier cancelled, BoltWriter out) {
         this.view = view;
         this.cancelled = cancelled;
-        this.freeBytes = freeBytes;
-        this.file = file;
-        this.out = new BoltWriter(file);
+        this.out = out;
     }
 
     /**
-     * Writes {@code view} to the empty {@code file}.
+     * Writes {@code view} to the empty {@code file}. One view always gives the same bytes.
      *
      * @param cancelled checked often; once it is true, the method throws an InterruptedIOException
-     * @param freeBytes of the disk of {@code file}
      * @return the number of bytes written
-     * @throws IOException if the disk fails, or only the space that is reserved for the log is left
      */
-    static long write(ReadView view, BooleanSupplier cancelled, LongSupplier freeBytes,
-            FileChannel file) throws IOException {
-        return new BackupWriter(view, cancelled, freeBytes, file).write();
+    static long write(ReadView view, BooleanSupplier cancelled, SeekableByteChannel file)
+            throws IOException {
+        return new BackupWriter(view, cancelled, new BoltWriter(file)).write();
     }
 
     private long write() throws IOException {
@@ -111,22 +94,7 @@ final class BackupWriter {
         if (cancelled.getAsBoolean()) {
             throw new InterruptedIOException("the snapshot was cancelled");
         }
-        rowBytes += key.size() + value.size();
-        if (rowBytes >= CHECK_BYTES) {
-            rowBytes = 0;
-            checkRoom();
-            if (++checkCount % CHECKS_PER_FORCE == 0) {
-                file.force(false);
-            }
-        }
         out.put(key.asReadOnlyByteBuffer(), value.asReadOnlyByteBuffer());
-    }
-
-    private void checkRoom() throws IOException {
-        if (freeBytes.getAsLong() < SnapshotStore.LOG_RESERVE_BYTES) {
-            throw new IOException("no room on the disk: the last " + SnapshotStore.LOG_RESERVE_BYTES
-                    + " bytes are reserved for the log");
-        }
     }
 
     private NavigableMap<ByteString, ByteString> alarms() {

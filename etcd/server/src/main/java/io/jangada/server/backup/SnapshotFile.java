@@ -51,7 +51,7 @@ public final class SnapshotFile implements AutoCloseable {
     public static void write(ReadView view, Path path) throws IOException {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ,
                 StandardOpenOption.WRITE)) {
-            long bytes = BackupWriter.write(view, () -> false, () -> Long.MAX_VALUE, file);
+            long bytes = BackupWriter.write(view, () -> false, file);
             ByteBuffer digest = ByteBuffer
                     .wrap(new SnapshotFile(path, file, bytes, false).digest());
             while (digest.hasRemaining()) {

@@ -2,7 +2,6 @@
 package io.jangada.server.backup;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -12,29 +11,23 @@ import io.jangada.server.config.Versions;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
-import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.io.InterruptedIOException;
 import java.security.MessageDigest;
-import java.util.concurrent.Future;
+import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A backup that is sent to a client. First it is written to a file, so that the view of the store is open only as long as the disk needs.
- * Then the file is sent in parts, each when the client has room for it. The SHA-256 comes last.
+ * A backup that is sent to a client, in {@link TwoPasses} over one view of the store. Each part waits until the client has room for it.
+ * The SHA-256 comes last.
  *
- * <p>The file is in the data directory. If the system allows it, its name is deleted as soon as the file is open, so that it disappears
- * even if the client or this process ends. A client that reads nothing for the stall timeout is cut off. Runs on the threads of its
- * {@link SnapshotStreams}, one task at a time.
+ * <p>The view keeps the store from freeing space, so a client that reads nothing for the stall timeout is cut off. During its turn, a
+ * backup has one thread of its {@link SnapshotStreams}. Other threads only wake that thread, or end a backup that has not begun.
  */
 final class SnapshotStream {
     private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotStream.class);
@@ -46,21 +39,12 @@ final class SnapshotStream {
     private final Runnable reset;
     private final long stallNanos;
     private final MessageDigest digest = SnapshotFile.sha256();
-    /** The calls of {@link #pump} that are not handled yet; above 0 while a task runs. */
-    private final AtomicInteger calls = new AtomicInteger();
-    private @Nullable FileChannel file;
-    private long bytes;
-    private long sent;
-    /** The time at which the last part was sent, or the file was finished. */
-    private long sentNanos;
-    /** The repeated check whether the client still reads; null until the file is finished. */
-    private @Nullable Future<?> stallCheck;
-    private boolean over;
-    /** Also true if this member has ended the call, which the stream itself does not report. */
+    /** Set by the one thread that ends this backup. */
+    private final AtomicBoolean isTaken = new AtomicBoolean();
+    private final Semaphore wakeUps = new Semaphore(0);
+    private long sentBytes;
+    /** Also true if this member has ended the call. The call's thread writes it; the backup's thread reads it. */
     private volatile boolean cancelled;
-    private boolean closed;
-    /** Whether it is this backup's turn. The thread that gives the turn writes it; the backup threads read it. */
-    private volatile boolean hasTurn;
 
     /**
      * A new backup. Must be called while the call starts.
@@ -73,122 +57,108 @@ final class SnapshotStream {
         this.all = all;
         this.out = out;
         this.reset = reset;
-        this.stallNanos = all.member().config().limits().stallTimeout().toNanos();
+        Duration stallTimeout = all.member().config().limits().stallTimeout();
+        this.stallNanos = stallTimeout.isPositive() ? stallTimeout.toNanos() : Long.MAX_VALUE;
     }
 
     /** Registers the handlers for the client's events. Must be called while the call starts. */
     void start() {
         out.setOnCancelHandler(() -> {
             cancelled = true;
-            pump();
+            stop();
         });
-        out.setOnReadyHandler(this::pump);
+        out.setOnReadyHandler(wakeUps::release);
     }
 
     /** Starts the backup when it is its turn. Does not block. */
     void begin() {
         // The backup has one part in memory at a time. It keeps the turn for that until its call ends.
         ticket.ask(Lane.LARGE_RESPONSES, PART_BYTES, all.threads(), memory -> {
-            hasTurn = true;
-            pump();
+            try {
+                all.threads().execute(() -> endWith(this::run));
+            } catch (RejectedExecutionException stopped) {
+                stop();
+            }
         });
     }
 
-    private void pump() {
-        if (calls.getAndIncrement() == 0) {
+    /** Ends the backup after its call was cancelled, or the member has begun to stop. Does not block. */
+    void stop() {
+        wakeUps.release();
+        endWith(() -> fail(EtcdError.STOPPED.exception()));
+    }
+
+    private void endWith(Runnable work) {
+        if (isTaken.compareAndSet(false, true)) {
             try {
-                all.threads().execute(this::run);
-            } catch (RejectedExecutionException stopped) {
-                fail(EtcdError.STOPPED.exception());
+                work.run();
+            } finally {
+                all.ended(this);
             }
         }
     }
 
     private void run() {
-        int seen;
-        do {
-            seen = calls.get();
-            try {
-                send();
-            } catch (IOException | RuntimeException | LinkageError | VirtualMachineError failed) { // After any failure, the next backup gets the turn.
-                failed(failed);
+        try {
+            try (ReadView view = all.member().store().view()) {
+                TwoPasses.stream(file -> BackupWriter.write(view, this::isUnwanted, file),
+                        this::send);
             }
-        } while (calls.addAndGet(-seen) != 0);
-    }
-
-    private void send() throws IOException {
-        while (!over && hasTurn && !isUnwanted() && out.isReady()) {
-            FileChannel open = file == null ? write() : file;
-            if (sent < bytes) {
-                part(open);
-            } else {
-                over = true;
-                out.onNext(response(ByteString.copyFrom(digest.digest())));
-                out.onCompleted();
-                LOGGER.info("snapshot sent bytes={}", bytes);
-            }
-        }
-        if (!over && all.isClosed()) {
-            fail(EtcdError.STOPPED.exception());
-        } else if (over || cancelled) {
-            close();
-        } else if (file != null && stallNanos > 0
-                && System.nanoTime() - sentNanos >= stallNanos) {
-            cut();
+            out.onNext(response(ByteString.copyFrom(digest.digest()), 0));
+            out.onCompleted();
+            LOGGER.info("snapshot sent bytes={}", sentBytes);
+        } catch (IOException | RuntimeException | LinkageError | VirtualMachineError failure) { // The client must learn of any failure.
+            failed(failure);
         }
     }
 
-    /* The reset drops the parts that wait for the client. Calls without a client port cannot be reset, and get the error instead. */
-    private void cut() {
-        LOGGER.warn("snapshot not sent: the client does not read it bytes={} of={}", sent, bytes);
-        reset.run();
-        fail(EtcdError.TIMEOUT.exception());
+    private void send(ByteString part, long remainingBytes) throws IOException {
+        if (!awaitClient()) {
+            LOGGER.warn("snapshot not sent: the client does not read it bytes={} of={}", sentBytes,
+                    sentBytes + part.size() + remainingBytes);
+            // The reset drops the parts that wait for the client. Calls without a client port cannot be reset, and get the error instead.
+            reset.run();
+            throw EtcdError.TIMEOUT.exception();
+        }
+        digest.update(part.asReadOnlyByteBuffer());
+        sentBytes += part.size();
+        out.onNext(response(part, remainingBytes));
+    }
+
+    /* Returns whether the client has made room within the stall timeout. */
+    private boolean awaitClient() throws InterruptedIOException {
+        long startNanos = System.nanoTime();
+        wakeUps.drainPermits();
+        try {
+            while (!isUnwanted()) {
+                if (out.isReady()) {
+                    return true;
+                }
+                if (!wakeUps.tryAcquire(stallNanos - (System.nanoTime() - startNanos),
+                        TimeUnit.NANOSECONDS)) {
+                    return out.isReady();
+                }
+            }
+        } catch (InterruptedException ignored) {
+            Thread.currentThread().interrupt();
+        }
+        throw new InterruptedIOException("the snapshot was cancelled");
     }
 
     private boolean isUnwanted() {
         return cancelled || all.isClosed();
     }
 
-    private FileChannel write() throws IOException {
-        Path directory = all.member().config().dataDir().resolve("member");
-        Path path = Files.createTempFile(directory, "backup-", ".tmp");
-        FileChannel made = FileChannel.open(path, StandardOpenOption.READ,
-                StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
-        file = made;
-        try (ReadView view = all.member().store().view()) {
-            bytes = BackupWriter.write(view, this::isUnwanted,
-                    () -> new FileDisk().freeBytes(directory), made);
-        }
-        sentNanos = System.nanoTime();
-        if (stallNanos > 0) {
-            stallCheck = all.threads().scheduleWithFixedDelay(this::pump, stallNanos, stallNanos,
-                    TimeUnit.NANOSECONDS);
-        }
-        return made;
-    }
-
-    private void part(FileChannel from) throws IOException {
-        ByteBuffer part = ByteBuffer.allocate((int) Math.min(PART_BYTES, bytes - sent));
-        while (part.hasRemaining()) {
-            if (from.read(part, sent + part.position()) < 0) {
-                throw new IOException("the file ends at " + (sent + part.position()) + " of "
-                        + bytes + " bytes");
-            }
-        }
-        sent += part.flip().remaining();
-        sentNanos = System.nanoTime();
-        digest.update(part.duplicate());
-        out.onNext(response(UnsafeByteOperations.unsafeWrap(part)));
-    }
-
-    private SnapshotResponse response(ByteString blob) {
-        return SnapshotResponse.newBuilder().setRemainingBytes(bytes - sent).setBlob(blob)
+    private static SnapshotResponse response(ByteString blob, long remainingBytes) {
+        return SnapshotResponse.newBuilder().setRemainingBytes(remainingBytes).setBlob(blob)
                 .setVersion(Versions.STORAGE).build();
     }
 
     private void failed(Throwable failure) {
         if (isUnwanted()) {
             fail(EtcdError.STOPPED.exception());
+        } else if (failure instanceof StatusRuntimeException known) {
+            fail(known);
         } else {
             LOGGER.warn("snapshot not sent", failure);
             fail(Status.INTERNAL.withDescription("snapshot: " + failure.getMessage())
@@ -197,31 +167,8 @@ final class SnapshotStream {
     }
 
     private void fail(StatusRuntimeException why) {
-        close();
-        if (!over) {
-            over = true;
+        if (!cancelled) {
             out.onError(why);
         }
-    }
-
-    private void close() {
-        over = over || cancelled;
-        if (closed) {
-            return;
-        }
-        closed = true;
-        Future<?> pending = stallCheck;
-        if (pending != null) {
-            pending.cancel(false);
-        }
-        FileChannel open = file;
-        if (open != null) {
-            try {
-                open.close();
-            } catch (IOException failed) {
-                LOGGER.warn("temporary file of a snapshot not closed", failed);
-            }
-        }
-        all.ended(this);
     }
 }

@@ -13,12 +13,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * The backups that are sent to clients. Only a few run at a time, since each is a file with the whole state. They have threads of their
+ * The backups that are sent to clients. Only a few run at a time, since each holds a view of the whole state. They have threads of their
  * own, so that reads need not wait for them. Further backups wait for their turn. Thread-safe: a lock is held for moments.
  */
 public final class SnapshotStreams implements AutoCloseable {
@@ -30,7 +32,7 @@ public final class SnapshotStreams implements AutoCloseable {
     private final AnswerStream.Source streams;
     private final Set<SnapshotStream> open = new HashSet<>();
     private final Queue<SnapshotStream> waiting = new ArrayDeque<>();
-    private final ScheduledThreadPoolExecutor threads;
+    private final ThreadPoolExecutor threads;
     /** The closing thread writes it; the backup threads read it. */
     private volatile boolean closed;
 
@@ -53,11 +55,10 @@ public final class SnapshotStreams implements AutoCloseable {
     private SnapshotStreams(LocalMember member, AnswerStream.Source streams) {
         this.member = member;
         this.streams = streams;
-        this.threads = new ScheduledThreadPoolExecutor(OPEN_MAX, // Each backup has one task at a time, and one check of its client.
+        this.threads = new ThreadPoolExecutor(OPEN_MAX, OPEN_MAX, IDLE_SECONDS, TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(), // Only open backups add tasks.
                 Thread.ofPlatform().daemon().name("backup-" + member.config().name() + "-", 0)
                         .factory());
-        threads.setRemoveOnCancelPolicy(true);
-        threads.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -93,7 +94,7 @@ public final class SnapshotStreams implements AutoCloseable {
     }
 
     /** The threads that write and send backups. */
-    ScheduledExecutorService threads() {
+    Executor threads() {
         return threads;
     }
 
@@ -116,9 +117,9 @@ public final class SnapshotStreams implements AutoCloseable {
         threads.shutdown();
         List<SnapshotStream> left;
         synchronized (this) {
-            left = List.copyOf(waiting);
+            left = Stream.concat(open.stream(), waiting.stream()).toList();
             waiting.clear();
         }
-        left.forEach(SnapshotStream::begin); // These end with an error, since there are no threads any more.
+        left.forEach(SnapshotStream::stop);
     }
 }

@@ -13,10 +13,10 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
-import io.jangada.wal.SnapshotStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ class BackupWriterTest {
                 change(random, 10_000 + store.revision());
                 store.compactStep(5);
                 return false;
-            }, BackupWriterTest::room, file);
+            }, file);
             assertThat(store.revision()).as("written meanwhile, seed %s", seed)
                     .isGreaterThan(revision + BATCHES);
             assertThat(store.compactRevision()).isGreaterThan(view.compactRevision());
@@ -148,10 +148,6 @@ class BackupWriterTest {
                 + value.hashCode();
     }
 
-    private static long room() {
-        return Long.MAX_VALUE;
-    }
-
     @Test
     void canceledBackupEndsAtOnce() {
         change(new SplittableRandom(1), 1);
@@ -159,40 +155,32 @@ class BackupWriterTest {
         BooleanSupplier cancelled = () -> ++asked[0] == 2;
         try (ReadView view = store.view()) {
             assertThatThrownBy(
-                    () -> BackupWriter.write(view, cancelled, BackupWriterTest::room, file))
+                    () -> BackupWriter.write(view, cancelled, file))
                     .isInstanceOf(InterruptedIOException.class);
         }
         assertThat(asked[0]).isEqualTo(2);
     }
 
     @Test
-    void backupLeavesSpaceForTheLog() {
-        change(new SplittableRandom(1), 1);
-        try (ReadView view = store.view()) {
-            assertThatThrownBy(() -> BackupWriter.write(view, () -> false,
-                    () -> SnapshotStore.LOG_RESERVE_BYTES - 1, file))
-                    .isInstanceOf(IOException.class).hasMessageContaining("no room on the disk");
-        }
-    }
-
-    /** A backup may take hours, and other programs use the disk, too. */
-    @Test
-    void freeSpaceIsCheckedRepeatedly() throws IOException {
-        ByteString value = ByteString.copyFrom(new byte[1 << 20]);
+    void twoPassesGiveTheBytesOfTheFileInSmallPartsDespiteWrites() throws IOException {
+        SplittableRandom random = new SplittableRandom(1);
         ApplyBatch batch = store.beginBatch();
         WriteTxn txn = batch.begin();
-        for (int i = 0; i < 20; i++) {
-            txn.put(key(i), value, 0);
-        }
+        txn.put(key(0), ByteString.copyFrom(new byte[1 << 20]), 0);
         txn.commit();
         batch.commit();
-        int[] looks = {0};
+        ByteString.Output sent = ByteString.newOutput();
         try (ReadView view = store.view()) {
-            BackupWriter.write(view, () -> false, () -> {
-                looks[0]++;
-                return Long.MAX_VALUE;
-            }, file);
+            long bytes = BackupWriter.write(view, () -> false, file);
+            TwoPasses.stream(pass -> BackupWriter.write(view, () -> false, pass),
+                    (part, remainingBytes) -> {
+                        part.writeTo(sent);
+                        assertThat(part.size()).isBetween(1, 64 << 10);
+                        assertThat(remainingBytes).isEqualTo(bytes - sent.size());
+                        change(random, 10_000 + sent.size());
+                    });
         }
-        assertThat(looks[0]).isGreaterThan(3);
+        assertThat(sent.toByteString().toByteArray())
+                .isEqualTo(Channels.newInputStream(file.position(0)).readAllBytes());
     }
 }
