@@ -4,6 +4,7 @@ package io.jangada.server.config;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A command line in the syntax of Go's flags: {@code -x}, {@code --x}, {@code --x=v} or {@code --x v}. A switch takes a value only after
@@ -39,7 +40,8 @@ public record FlagArguments(Map<String, String> values, boolean asksForHelp) {
             if (name.equals("h") || name.equals("help")) {
                 return new FlagArguments(Map.of(), true);
             }
-            Flag flag = FlagTable.find(name).orElseThrow(
+            Optional<Flag> removed = RemovedFlags.find(name);
+            Flag flag = FlagTable.find(name).or(() -> removed).orElseThrow(
                     () -> new FlagSyntaxException("flag provided but not defined: -" + name));
             String value;
             if (equals >= 0) {
@@ -50,6 +52,10 @@ public record FlagArguments(Map<String, String> values, boolean asksForHelp) {
                 value = arguments.get(next++);
             } else {
                 throw new FlagSyntaxException("flag needs an argument: -" + name);
+            }
+            if (removed.isPresent()) {
+                RemovedFlags.requireOff(flag, checked(flag, value));
+                continue;
             }
             boolean addsUp = flag.name().equals("feature-gates"); // etcd: featureGate.Set
             values.merge(flag.name(), checked(flag, value),

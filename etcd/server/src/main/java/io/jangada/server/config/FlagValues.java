@@ -90,7 +90,7 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
     private static void checkV2Stages(String stages) throws ConfigException {
         if (!stages.isEmpty() && !V2_STAGES.containsAll(List.of(stages.split(",", -1)))) {
             throw new ConfigException("--v2-deprecation is \"" + stages + "\", not one of "
-                    + String.join(", ", V2_STAGES) + ": there is no v2 store");
+                    + String.join(", ", V2_STAGES) + ": there is no v2 store. Remove the flag");
         }
     }
 

@@ -19,7 +19,8 @@ public final class ServerFlags {
                     "--advertise-client-urls is required when --listen-client-urls is set explicitly");
         }
         if (!flags.text("logger").equals("zap")) {
-            throw new ConfigException("--logger is \"" + flags.text("logger") + "\", not \"zap\"");
+            throw new ConfigException(
+                    "--logger is \"" + flags.text("logger") + "\", not \"zap\". Remove the flag");
         }
         String name = flags.text("name");
         String dataDir = flags.text("data-dir");

@@ -175,6 +175,24 @@ class FlagsTest {
     }
 
     @Test
+    void removedFlagsThatAreOffAreAccepted() throws Exception {
+        assertThat(FlagArguments.parse(List.of("--enable-v2=0", "--proxy", "off", "--discovery=",
+                "--proxy-failure-wait", "7000", "--debug=false", "--name", "a")).values())
+                .isEqualTo(Map.of("name", "a"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--enable-v2", "--proxy=readonly", "--discovery=x",
+        "--discovery-proxy=x", "--debug",
+        "--log-output=stdout", "--log-package-levels=raft=DEBUG", "--v2-deprecation=not-yet",
+        "--logger=capnslog"})
+    void removedFeatureIsRefusedWithAdvice(String flag) {
+        assertThatThrownBy(() -> ServerFlags
+                .config(FlagValues.of(FlagArguments.parse(List.of(flag)), Map.of())))
+                .hasMessageContaining(". Remove ");
+    }
+
+    @Test
     void booleanFlagTakesNoSeparateValue() {
         assertThatThrownBy(() -> FlagArguments.parse(List.of("--pre-vote", "false")))
                 .isInstanceOf(ConfigException.class)
