@@ -14,6 +14,7 @@ import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Download;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.SnapshotSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -149,7 +150,8 @@ final class Upkeep implements AutoCloseable {
         long startNanos = System.nanoTime();
         BackupHeader before = last.header();
         job.files().destination().deleteUnfinished(FileName.folder(before.getChain()));
-        try (Download download = Download.of(source.atFollower(), job.settings().tempDir(),
+        try (Download download = Download.of(SnapshotSource.preferringFollower(source),
+                job.settings().tempDir(),
                 job.files().progress())) {
             long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             BackupManifest.Builder manifest = BackupManifest.newBuilder().putAllLeases(leases)

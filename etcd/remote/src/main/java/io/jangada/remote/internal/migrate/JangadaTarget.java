@@ -16,6 +16,7 @@ import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Download;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.SnapshotSource;
 import io.jangada.server.backup.internal.SnapshotContent;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,8 @@ final class JangadaTarget implements Target {
     @Override
     public void fill(String reason) {
         move.progress().say(reason + ": filling the target from a snapshot");
-        try (Download download = Download.of(move.source(), move.tempDir(), move.progress())) {
+        try (Download download = Download.of(SnapshotSource.preferringSame(move.source()),
+                move.tempDir(), move.progress())) {
             move.requireProvenRevision();
             SnapshotContent snapshot = download.content();
             move.sourceUsers().remember(snapshot.users());

@@ -2,13 +2,9 @@
 package io.jangada.remote.internal.reader;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import io.jangada.api.etcd.MaintenanceGrpc;
-import io.jangada.api.etcd.SnapshotRequest;
-import io.jangada.api.etcd.SnapshotResponse;
+import io.grpc.CallOptions;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
-import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.internal.SnapshotContent;
 import io.jangada.server.error.internal.FileErrors;
 import java.io.IOException;
@@ -18,8 +14,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.util.Iterator;
 
 /** A snapshot of a cluster, in a file without a name. */
 public final class Download implements AutoCloseable {
@@ -33,7 +27,7 @@ public final class Download implements AutoCloseable {
         content = new SnapshotContent(file, file.size());
     }
 
-    /** Fetches a snapshot of {@code side} into {@code directory}, and checks its SHA-256. */
+    /** Fetches a snapshot of {@code side} into {@code directory}, and checks its SHA-256. {@link SnapshotSource} chooses the member. */
     public static Download of(Side side, Path directory, Progress progress) {
         side.revision(); // The member may lag.
         try {
@@ -50,25 +44,14 @@ public final class Download implements AutoCloseable {
         }
     }
 
-    /* The last message has only the digest. */
     private static ByteString fetch(Side side, FileChannel file, Progress progress)
             throws IOException {
-        var out = new DigestOutputStream(Channels.newOutputStream(file), SnapshotFile.sha256());
-        Iterator<SnapshotResponse> parts = MaintenanceGrpc.newBlockingStub(side.channel())
-                .snapshot(SnapshotRequest.getDefaultInstance());
-        ByteString last = ByteString.EMPTY;
-        while (parts.hasNext()) {
-            last.writeTo(out);
-            SnapshotResponse part = parts.next();
-            last = part.getBlob();
-            progress.sometimes(() -> "reading a snapshot of the " + side.name() + ": "
-                    + GoText.size(part.getRemainingBytes()) + " left");
-        }
-        if (!last.equals(ByteString.copyFrom(out.getMessageDigest().digest()))) {
-            throw Calls.failure(Status.DATA_LOSS,
-                    "the snapshot of the " + side.name() + " does not have its SHA-256");
-        }
-        return last;
+        return SnapshotCall.to(side.channel(), side.status())
+                .receive(CallOptions.DEFAULT, Channels.newOutputStream(file),
+                        (receivedBytes, allBytes) -> progress
+                                .sometimes(() -> "reading a snapshot of the " + side.name() + ": "
+                                        + GoText.size(allBytes - receivedBytes) + " left"))
+                .sha256();
     }
 
     public SnapshotContent content() {

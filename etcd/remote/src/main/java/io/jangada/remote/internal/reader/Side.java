@@ -222,6 +222,15 @@ public final class Side {
         return members.stream().map(Login::endpoint).toList();
     }
 
+    /** The same cluster at one of the {@link #answeringEndpoints}, with a new token on the same connection. */
+    Side at(String endpoint) {
+        Side there = fork();
+        there.member = members.stream().filter(one -> one.endpoint().equals(endpoint)).findFirst()
+                .orElseThrow();
+        there.logIn();
+        return there;
+    }
+
     private Login member() {
         return Objects.requireNonNull(member, "not connected");
     }

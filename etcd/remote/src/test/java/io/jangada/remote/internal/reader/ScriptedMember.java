@@ -1,0 +1,74 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.reader;
+
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.etcd.ResponseHeader;
+import io.jangada.api.etcd.SnapshotRequest;
+import io.jangada.api.etcd.SnapshotResponse;
+import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.StatusResponse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** A member whose responses a test sets. Member 1 leads. */
+final class ScriptedMember implements AutoCloseable {
+    final CompletableFuture<Boolean> snapshotCancelled = new CompletableFuture<>();
+    volatile Status read = Status.OK;
+    volatile List<String> errors = List.of();
+    volatile Consumer<StreamObserver<SnapshotResponse>> snapshot = out -> {};
+    private final Server server;
+    private final String endpoint;
+
+    ScriptedMember(long id) throws IOException {
+        server = NettyServerBuilder
+                .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new KVGrpc.KVImplBase() {
+                    @Override
+                    public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
+                        if (read.isOk() || request.getSerializable()) {
+                            out.onNext(RangeResponse.getDefaultInstance());
+                            out.onCompleted();
+                        } else {
+                            out.onError(read.asException());
+                        }
+                    }
+                }).addService(new MaintenanceGrpc.MaintenanceImplBase() {
+                    @Override
+                    public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
+                        out.onNext(StatusResponse.newBuilder().setLeader(1).addAllErrors(errors)
+                                .setHeader(ResponseHeader.newBuilder().setMemberId(id)).build());
+                        out.onCompleted();
+                    }
+
+                    @Override
+                    public void snapshot(SnapshotRequest request,
+                            StreamObserver<SnapshotResponse> out) {
+                        ((ServerCallStreamObserver<SnapshotResponse>) out)
+                                .setOnCancelHandler(() -> snapshotCancelled.complete(true));
+                        snapshot.accept(out);
+                    }
+                }).build().start();
+        endpoint = "127.0.0.1:" + server.getPort();
+    }
+
+    String endpoint() {
+        return endpoint;
+    }
+
+    @Override
+    public void close() {
+        server.shutdownNow();
+    }
+}

@@ -1,0 +1,65 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.reader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Status;
+import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.server.apply.internal.Fences;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class SnapshotSourceTest {
+    @AutoClose
+    private final ScriptedMember leader = new ScriptedMember(1);
+    @AutoClose
+    private final ScriptedMember second = new ScriptedMember(2);
+    @AutoClose
+    private final ScriptedMember third = new ScriptedMember(-3);
+    @AutoClose
+    private final EtcdClient client = new EtcdClient(
+            List.of(leader.endpoint(), second.endpoint(), third.endpoint()), 60_000);
+    private final Side side = new Side("source", client, System::nanoTime);
+
+    SnapshotSourceTest() throws IOException {
+        side.connect();
+    }
+
+    @Test
+    void leaderIsChosenOnlyIfNoFollowerIsFit() {
+        assertThat(id(SnapshotSource.preferringFollower(side))).isEqualTo(2);
+        second.read = Status.DEADLINE_EXCEEDED;
+        assertThat(id(SnapshotSource.preferringFollower(side))).isEqualTo(-3);
+        third.errors = List.of("memberID:18446744073709551613  alarm:CORRUPT");
+        assertThat(id(SnapshotSource.preferringFollower(side))).isEqualTo(1);
+        leader.close();
+        assertThatThrownBy(() -> SnapshotSource.preferringFollower(side)).hasMessageContainingAll(
+                "no member is current and healthy", leader.endpoint(),
+                second.endpoint() + " cannot confirm", "CORRUPT");
+    }
+
+    @Test
+    void onlyACorruptAlarmForThisOrAnUnknownMemberCounts() {
+        leader.errors = List.of("memberID:1 alarm:NOSPACE ", "memberID:11 alarm:CORRUPT ",
+                "memberID:" + Fences.of(5, 1).getMemberID() + " alarm:CORRUPT ");
+        assertThat(id(SnapshotSource.preferringSame(side))).isEqualTo(1);
+        for (String member : List.of("memberID:1 ", "memberID:0 ", "")) {
+            leader.errors = List.of(member + "alarm:CORRUPT ");
+            assertThat(id(SnapshotSource.preferringSame(side))).as(member).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void refusalOfTheUserIsNoFaultOfTheMember() {
+        leader.read = Status.PERMISSION_DENIED;
+        assertThatThrownBy(() -> SnapshotSource.first(client, warning -> {}))
+                .hasMessage("PERMISSION_DENIED");
+    }
+
+    private static long id(Side side) {
+        return side.status().getHeader().getMemberId();
+    }
+}
