@@ -436,8 +436,9 @@ class OperatingPageIT {
         assertThat(hash(jangada.run(hash))).isEqualTo(hash(first.run(hash)));
 
         write(jangada, "in Jangada");
-        jangada.run(command(BY_SNAPSHOT, "jangada snapshot save"));
+        jangada.run(command(BY_SNAPSHOT, "jangada snapshot save --for-older-etcd"));
         older.run(command(BY_SNAPSHOT, "etcdctl snapshot restore"));
+        jangada.run(command(BY_SNAPSHOT, "jangada snapshot save FILE"));
         newer.run(command(BY_SNAPSHOT, "etcdutl snapshot restore"));
         for (Machine etcd : List.of(older, newer)) {
             startEtcd(etcd, "");

@@ -1,11 +1,16 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
-import io.jangada.api.etcd.MaintenanceGrpc;
-import io.jangada.api.etcd.SnapshotRequest;
-import io.jangada.api.etcd.SnapshotResponse;
+import io.grpc.CallOptions;
 import io.jangada.cli.client.ClientOptions;
+import io.jangada.cli.client.FlagVariables;
+import io.jangada.cli.internal.backup.OlderEtcdOption;
+import io.jangada.cli.print.StandardError;
+import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.reader.PartialFiles;
+import io.jangada.remote.internal.reader.SnapshotCall;
+import io.jangada.remote.internal.reader.SnapshotSource;
 import io.jangada.server.StartException;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ConfigException;
@@ -13,21 +18,22 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.error.internal.FileErrors;
 import io.jangada.server.internal.restore.MemberExport;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Iterator;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Saves one member's state to a file. The file gets its final name only after it is complete, checked and synced to disk. */
-@Command(name = "save", description = "Save the state of the first member that answers, or of a stopped member, to a file. Replaces an existing file.", mixinStandardHelpOptions = true)
+@Command(name = "save", description = "Save the state of the first member that is current and healthy, or of a stopped member, to a file. Replaces an existing file.", mixinStandardHelpOptions = true)
 final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
@@ -41,6 +47,12 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Where its write-ahead log is, if not in the data directory.")
     private String walDir = "";
 
+    @Mixin
+    private OlderEtcdOption olderEtcd = new OlderEtcdOption();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     /** Writes a snapshot into an empty file. */
     private interface Filling<T, E extends Exception> {
         T fill(Path part) throws IOException, E;
@@ -49,6 +61,10 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, ConfigException {
         Path file = path.required("save");
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw CommandFailure
+                    .interrupted("cannot save to " + file + ": it is not a regular file");
+        }
         try {
             if (!dataDir.isEmpty()) {
                 ServerConfig config = stopped();
@@ -60,9 +76,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
                 return 0;
             }
             return client.run((etcd, printer) -> {
-                String version = save(file,
-                        part -> save(MaintenanceGrpc.newBlockingStub(etcd.channel())
-                                .snapshot(SnapshotRequest.getDefaultInstance()), part));
+                String version = save(file, part -> receive(etcd, part));
                 printer.say("Snapshot saved at " + file);
                 if (!version.isEmpty()) {
                     printer.say("Server version " + version);
@@ -85,45 +99,43 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         return builder.build();
     }
 
-    private static <T, E extends Exception> T save(Path file, Filling<T, E> filling)
+    private <T, E extends Exception> T save(Path file, Filling<T, E> filling)
             throws IOException, E {
-        Path target = file.toAbsolutePath();
-        /* Only the owner may read the file, because it contains the hashes of passwords. */
-        Path part = Files.createTempFile(target.resolveSibling(""), target.getFileName() + "-",
-                ".part");
-        try {
+        try (PartialFiles files = PartialFiles.beside(file)) {
+            Path part = files.create();
             T filled = filling.fill(part);
             try (SnapshotFile saved = SnapshotFile.open(part)) {
                 saved.checkDigest();
             }
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE,
+            files.publish(olderEtcd.applyTo(part, files), file, StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
             return filled;
-        } finally {
-            Files.deleteIfExists(part);
         }
     }
 
-    /** Writes the parts of a snapshot to {@code to}. Returns the server version that the last part names. */
-    private static String save(Iterator<SnapshotResponse> parts, Path to) throws IOException {
+    /** Writes a member's snapshot to {@code to}, and returns the server's version. */
+    private String receive(EtcdClient etcd, Path to) throws IOException {
+        SnapshotCall call = SnapshotSource.first(etcd,
+                warning -> StandardError.say("Warning: " + warning));
+        CallOptions options = hasTimeLimit()
+                ? CallOptions.DEFAULT.withDeadlineAfter(etcd.requestTimeoutMillis(),
+                        TimeUnit.MILLISECONDS)
+                : CallOptions.DEFAULT;
         Progress progress = Progress.onTerminal("saving");
-        try (FileChannel out = FileChannel.open(to, StandardOpenOption.WRITE)) {
-            long bytes = 0;
-            String version = "";
-            while (parts.hasNext()) {
-                SnapshotResponse part = parts.next();
-                for (ByteBuffer blob : part.getBlob().asReadOnlyByteBufferList()) {
-                    while (blob.hasRemaining()) {
-                        bytes += out.write(blob);
-                    }
-                }
-                progress.show(bytes, bytes + part.getRemainingBytes());
-                version = part.getVersion();
-            }
-            out.force(true);
-            return version;
+        try (OutputStream out = Files.newOutputStream(to, StandardOpenOption.WRITE)) {
+            SnapshotCall.End end = call.receive(options, out, progress::show);
+            end.sha256().writeTo(out);
+            return end.version();
         } finally {
             progress.end();
         }
+    }
+
+    /* The flag's default is too short for a snapshot (etcdctl: snapshotSaveCommandFunc). */
+    private boolean hasTimeLimit() {
+        String flag = "--command-timeout";
+        return spec.commandLine().getParseResult().hasMatchedOption(flag)
+                || new FlagVariables(System.getenv(), FlagVariables.GLOBAL_PREFIXES).text(flag)
+                        .isPresent();
     }
 }

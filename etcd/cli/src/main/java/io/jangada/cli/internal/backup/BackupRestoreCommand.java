@@ -4,6 +4,7 @@ package io.jangada.cli.internal.backup;
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.PartialFiles;
 import io.jangada.remote.internal.restore.Moment;
 import io.jangada.remote.internal.restore.PastState;
 import io.jangada.server.StartException;
@@ -13,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,6 +36,9 @@ final class BackupRestoreCommand implements Callable<Integer> {
     private @Nullable Path toFile;
 
     @Mixin
+    private OlderEtcdOption olderEtcd = new OlderEtcdOption();
+
+    @Mixin
     private RestoreOptions member = new RestoreOptions();
 
     @Mixin
@@ -49,10 +52,17 @@ final class BackupRestoreCommand implements Callable<Integer> {
         Moment moment = backup.moments().parse(at);
         if (toFile != null) {
             checkFile(toFile);
-            withSnapshot(moment, toFile.toAbsolutePath().resolveSibling(""),
-                    part -> Files.move(part, Objects.requireNonNull(toFile)));
+            try (PartialFiles files = PartialFiles.beside(toFile)) {
+                Path snapshot = files.create();
+                String reached = write(moment, snapshot);
+                files.publish(olderEtcd.applyTo(snapshot, files), toFile);
+                System.out.println(reached);
+            }
             System.out.println("Snapshot saved at " + toFile);
             return 0;
+        }
+        if (olderEtcd.isSet()) {
+            throw CommandFailure.badArguments("--for-older-etcd needs --to-file");
         }
         if (member.hasPeers() && moment instanceof Moment.AtTime time && time.isRelative()) {
             throw CommandFailure.badArguments("--at " + GoText.quoted(at)
@@ -60,8 +70,12 @@ final class BackupRestoreCommand implements Callable<Integer> {
                     + backup.moments().text(moment) + " for all");
         }
         member.check();
-        withSnapshot(moment, tempDir.path(),
-                snapshot -> member.restore(snapshot, false, "the backup"));
+        try (PartialFiles files = PartialFiles.in(tempDir.path())) {
+            Path snapshot = files.create();
+            String reached = write(moment, snapshot);
+            member.restore(snapshot, false, "the backup");
+            System.out.println(reached);
+        }
         return 0;
     }
 
@@ -81,23 +95,6 @@ final class BackupRestoreCommand implements Callable<Integer> {
         }
     }
 
-    private interface Use {
-        void of(Path snapshot) throws ConfigException, StartException, IOException;
-    }
-
-    private void withSnapshot(Moment moment, Path directory, Use use)
-            throws ConfigException, StartException, IOException {
-        Path part = Files.createTempFile(directory, "jangada-restore-", ".part");
-        part.toFile().deleteOnExit();
-        try {
-            String reached = write(moment, part);
-            use.of(part);
-            System.out.println(reached);
-        } finally {
-            Files.deleteIfExists(part);
-        }
-    }
-
     /* Returns the reached state in words. */
     private String write(Moment moment, Path file) throws IOException {
         try (Destination destination = backup.open();
@@ -105,7 +102,6 @@ final class BackupRestoreCommand implements Callable<Integer> {
                 FileChannel out = FileChannel.open(file, StandardOpenOption.READ,
                         StandardOpenOption.WRITE)) {
             state.writeSnapshot(out);
-            out.force(true);
             return "reached revision " + state.revision() + " of chain " + state.chain()
                     + (state.timeMillis() == 0
                             ? ", with the users and leases of a later snapshot"

@@ -1,0 +1,28 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import io.jangada.remote.internal.reader.PartialFiles;
+import io.jangada.server.backup.internal.OlderEtcd;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The flag that makes a snapshot file suit an etcd before 3.7. */
+public final class OlderEtcdOption {
+    @Option(names = "--for-older-etcd", description = "Write a file that also suits etcd 3.4 to 3.6. Needs free space for a second copy beside it.")
+    private boolean isSet;
+
+    boolean isSet() {
+        return isSet;
+    }
+
+    /** The file to publish: {@code snapshot}, or a converted copy among {@code files}. */
+    public Path applyTo(Path snapshot, PartialFiles files) throws IOException {
+        if (!isSet) {
+            return snapshot;
+        }
+        Path converted = files.create();
+        OlderEtcd.convert(snapshot, converted);
+        return converted;
+    }
+}
