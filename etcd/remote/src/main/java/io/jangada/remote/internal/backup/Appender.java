@@ -73,6 +73,20 @@ final class Appender implements AutoCloseable {
                 job.settings().clock());
     }
 
+    /** Call this first. If an older etcd compacts at the first revision before it has sent it, that revision lacks its deletions. */
+    void requireWholeStart(Side source) {
+        long start = last.header().getRevision();
+        if (source.isJangada() || source.revision() == start) {
+            return;
+        }
+        try {
+            awaitRevisionAfter(start);
+        } catch (NeedsSnapshot ignored) {
+            return; // The first flush meets the same gap, and the caller records it then.
+        }
+        Changes.requireReachable(source, start, "backup");
+    }
+
     Segment.Link last() {
         return last;
     }
@@ -184,21 +198,24 @@ final class Appender implements AutoCloseable {
         long bytes = 0;
         for (long at = last.header().getRevision(); at < end && bytes < SEGMENT_BYTES
                 && (taken.isEmpty() || at < changes.received()); at++) {
-            List<Revision> next = changes.after(at, 1, Calls.deadline(STALL_MAX));
-            if (next.isEmpty()) {
-                throw Calls.notYet("the watch of the source has stalled at revision " + at);
-            }
-            if (next.getFirst().bytes() > Packing.FILE_BYTES_MAX / 2) {
+            Revision next = awaitRevisionAfter(at);
+            if (next.bytes() > Packing.FILE_BYTES_MAX / 2) {
                 if (taken.isEmpty()) {
                     throw new NeedsSnapshot("revision " + (at + 1) + " exceeds "
                             + GoText.size(Packing.FILE_BYTES_MAX / 2));
                 }
                 break;
             }
-            taken.addAll(next);
-            bytes += next.getFirst().bytes();
+            taken.add(next);
+            bytes += next.bytes();
         }
         return taken;
+    }
+
+    private Revision awaitRevisionAfter(long revision) {
+        return changes.after(revision, 1, Calls.deadline(STALL_MAX)).stream().findFirst()
+                .orElseThrow(() -> Calls
+                        .notYet("the watch of the source has stalled at revision " + revision));
     }
 
     @Override

@@ -120,9 +120,9 @@ public final class Backup {
         Segment.Link end;
         try (Observer observer = new Observer(job, source, header);
                 Appender appender = new Appender(job, source, last, connection::runs)) {
+            appender.requireWholeStart(source);
             try {
-                appendRounds(observer, appender,
-                        () -> upkeep.maybeRun(appender.last(), appender::leases, connection));
+                appendRounds(observer, appender, upkeep, connection);
             } catch (StatusRuntimeException failed) {
                 storeRest(observer, appender, failed);
                 throw failed;
@@ -134,13 +134,14 @@ public final class Backup {
     }
 
     /* Returns after a stop, or if another command appends. */
-    private void appendRounds(Observer observer, Appender appender, Runnable upkeep) {
+    private void appendRounds(Observer observer, Appender appender, Upkeep upkeep,
+            Upkeep.Connection connection) {
         boolean hasFailed = false;
         while (true) {
             boolean isLast = stop.getCount() == 0;
             Deadline next = Calls.deadline(job.settings().round());
             if (!appender.isFull()) {
-                appender.add(observer.observe());
+                appender.add(observer.observe(appender.last().header()));
             }
             Outcome outcome = appender.flush();
             if (outcome == Outcome.TAKEN) {
@@ -150,12 +151,12 @@ public final class Backup {
                 job.say((isLast ? "stopped" : "writing again") + " at revision "
                         + appender.last().header().getRevision());
             }
-            if (isLast) {
+            if (isLast || (outcome == Outcome.STORED && connection.isOvertaken())) {
                 return;
             }
             hasFailed = outcome == Outcome.FAILED;
             retries.progressed();
-            upkeep.run();
+            upkeep.maybeRun(appender.last(), appender::leases, connection);
             isStoppedBy(next);
         }
     }

@@ -37,7 +37,8 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence) {
                     new Segment.Link(BackupHeader.getDefaultInstance(), ByteString.EMPTY), "");
         }
         Segment.Link last = own.last().orElseThrow();
-        return last.header().getNumber() < own.lastNumber()
+        // A newer chain without an intact segment may be the source's too.
+        return last.header().getNumber() < own.lastNumber() || chains.getLast().last().isEmpty()
                 ? new ChainEnd(ChainState.DAMAGED, last, "")
                 : at(last, source, clock);
     }

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class Observer implements AutoCloseable {
     /** An ID can be granted again with another TTL between two rounds. So each round reads this many known leases again, in turn. */
     static final int REREAD_LEASES_MAX = 32;
+    /** Each try to read etcd's users costs a snapshot. So this many rounds skip them after a failure. */
+    static final int USERS_PAUSE_ROUNDS = 12;
 
     private final Job job;
     private final Side source;
@@ -37,6 +39,7 @@ final class Observer implements AutoCloseable {
             .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("backup-users").factory());
     private @Nullable Future<Users> newUsers;
     private Users stamp;
+    private int usersPauseRounds;
     /** The TTLs, with the lease first that was read longest ago. */
     private final Map<Long, Long> leases = new LinkedHashMap<>();
     private boolean isFirst = true;
@@ -56,14 +59,19 @@ final class Observer implements AutoCloseable {
                 () -> Download.of(side, job.settings().tempDir(), job.files().progress()));
     }
 
-    /** The compaction and the users come first, so that they are not newer than the round's time and revision. */
-    Round observe() {
+    /**
+     * The compaction and the users come first, so that they are not newer than the round's time and revision.
+     *
+     * @param stored the last segment. A revision may have brought it a time that no round has seen
+     */
+    Round observe(BackupHeader stored) {
         long compactRevision = source.compactRevision();
         BackupObservation.Builder seen = BackupObservation.newBuilder()
                 .setCompactRevision(compactRevision > 1 ? compactRevision : 0);
         changedUsers().ifPresent(seen::setUsers);
         long timeMillis = job.nowMillis();
-        if (timeMillis < lastMillis - ChainState.CLOCK_STEP_MILLIS_MAX) {
+        if (timeMillis < Math.max(lastMillis, stored.getTimeMillis())
+                - ChainState.CLOCK_STEP_MILLIS_MAX) {
             throw Calls.notYet(ChainState.CLOCK_BACK.meaning);
         }
         long revision = source.revision();
@@ -94,6 +102,10 @@ final class Observer implements AutoCloseable {
     }
 
     private Optional<Users> changedUsers() {
+        if (usersPauseRounds > 0) {
+            usersPauseRounds--;
+            return Optional.empty();
+        }
         if (newUsers == null) {
             if (users.stamp().equals(stamp)) {
                 return Optional.empty();
@@ -109,6 +121,7 @@ final class Observer implements AutoCloseable {
             return Optional.empty();
         } catch (ExecutionException failed) {
             newUsers = null;
+            usersPauseRounds = USERS_PAUSE_ROUNDS;
             job.failed("read the users",
                     failed.getCause() instanceof Exception cause ? cause : failed);
             return Optional.empty();

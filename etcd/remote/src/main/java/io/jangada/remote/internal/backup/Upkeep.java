@@ -55,6 +55,10 @@ final class Upkeep implements AutoCloseable {
         private final Side side;
         /** Written by the upkeep's thread; read by the command's. */
         private volatile Set<Long> runs;
+        /** Written by the upkeep's thread; read by the command's. */
+        private volatile boolean isOvertaken;
+        /** For the upkeep's thread: the newer chains up to this one belong to other sources. */
+        private long checkedChain;
 
         Connection(Side source) {
             runs = source.runs();
@@ -63,6 +67,11 @@ final class Upkeep implements AutoCloseable {
 
         Set<Long> runs() {
             return runs;
+        }
+
+        /** Whether another command has continued the backup at a place that the next segment will not collide with. */
+        boolean isOvertaken() {
+            return isOvertaken;
         }
     }
 
@@ -92,7 +101,10 @@ final class Upkeep implements AutoCloseable {
                     source.runs = source.side.runs();
                 }));
                 attempt("check " + job.files().destination(), () -> {
-                    if (needsSnapshot(last.header()) && ttls.isPresent() && nextTry.isExpired()) {
+                    boolean isDue = needsSnapshot(last.header());
+                    if (ttls.isPresent() && isOvertaken(last.header(), source)) {
+                        source.isOvertaken = true;
+                    } else if (ttls.isPresent() && isDue && nextTry.isExpired()) {
                         trySnapshot(last, ttls.get(), source.side);
                     }
                 });
@@ -131,8 +143,27 @@ final class Upkeep implements AutoCloseable {
         }
         newest = spans.getLast().start();
         job.status().hasSnapshot(newest);
-        return last.getTimeMillis() - newest.getTimeMillis() >= job.settings().snapshotInterval()
-                .toMillis();
+        // A wrong clock may have dated the snapshot in the future.
+        long ageMillis = Math.max(last.getTimeMillis() - newest.getTimeMillis(),
+                last.getRecordedMillis() - newest.getRecordedMillis());
+        return ageMillis >= job.settings().snapshotInterval().toMillis();
+    }
+
+    /* A second command begins a chain if it starts just after a compaction. Its retention can also free the names of the next segments. */
+    private boolean isOvertaken(BackupHeader last, Connection source) throws IOException {
+        List<Chain> chains = job.files()
+                .chainsAfter(Math.max(last.getChain(), source.checkedChain));
+        if (!chains.isEmpty() && chains.getLast().last().isEmpty()) {
+            return true; // No intact segment shows its owner, and a restore would take it for the latest.
+        }
+        for (Chain newer : chains) {
+            if (newer.last().filter(end -> end.header().getCluster() == last.getCluster()
+                    && source.side.hasRunSince(end.header().getRunsList())).isPresent()) {
+                return true;
+            }
+            source.checkedChain = newer.number();
+        }
+        return newest.getChain() == last.getChain() && newest.getNumber() > last.getNumber();
     }
 
     private void trySnapshot(Segment.Link last, Map<Long, Long> leases, Side source) {

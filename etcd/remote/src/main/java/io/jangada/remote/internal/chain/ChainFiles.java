@@ -31,9 +31,15 @@ import java.util.zip.ZipException;
 public record ChainFiles(Destination destination, Progress progress) {
     /** Lists all chains, the oldest first. */
     public List<Chain> chains() throws IOException {
+        return chainsAfter(-1);
+    }
+
+    /** Lists the chains with higher numbers than {@code older}, the oldest first. */
+    public List<Chain> chainsAfter(long older) throws IOException {
         List<Chain> chains = new ArrayList<>();
         for (long number : destination.folders().stream()
-                .flatMap(folder -> FileName.chainOf(folder).stream()).sorted().toList()) {
+                .flatMap(folder -> FileName.chainOf(folder).stream())
+                .filter(number -> number > older).sorted().toList()) {
             chains.add(chain(number, 0));
         }
         chains.removeIf(chain -> chain.files().isEmpty());
@@ -80,7 +86,7 @@ public record ChainFiles(Destination destination, Progress progress) {
         }
     }
 
-    /** Stores {@code segment}; false if its name holds something else, or nothing, afterwards. Idempotent. */
+    /** Stores {@code segment}; false if its name holds another file. Idempotent. */
     public boolean append(Segment segment) throws IOException {
         return store(FileName.of(segment.header(), Kind.SEGMENT), segment.packed());
     }
@@ -89,12 +95,18 @@ public record ChainFiles(Destination destination, Progress progress) {
         try {
             destination.create(file.toString(), packed::writeTo);
         } catch (FileAlreadyExistsException ignored) {
-            // An earlier try may have succeeded.
+            return read(file).equals(packed); // An earlier try may have succeeded.
+        }
+        ByteString stored = read(file);
+        if (stored.equals(packed)) {
+            return true;
         }
         try {
-            return read(file).equals(packed);
-        } catch (DamagedFileException ignored) {
-            return false;
+            Packing.unpack(file, stored);
+            return false; // The destination has let another command replace the file.
+        } catch (DamagedFileException damaged) {
+            destination.delete(file.toString()); // Or each retry would begin a chain.
+            throw damaged;
         }
     }
 
@@ -110,15 +122,18 @@ public record ChainFiles(Destination destination, Progress progress) {
             manifest.setPackedBytes(counted.getCount());
         });
         BackupManifest whole = manifest.build();
+        FileName ofManifest = FileName.of(whole.getHeader(), Kind.MANIFEST);
         try {
             unpackSnapshot(whole, OutputStream.nullOutputStream());
+            if (!store(ofManifest, Packing.pack(whole))) {
+                throw new DamagedFileException(ofManifest, "does not read back as it was written");
+            }
         } catch (IOException unproven) {
-            destination.delete(file.toString()); // Or each retry would leave one.
+            // Or each retry would leave a snapshot. Once it has a manifest, another command may rely on it.
+            if (!chain(file.chain(), file.number()).files().containsKey(ofManifest)) {
+                destination.delete(file.toString());
+            }
             throw unproven;
-        }
-        FileName ofManifest = FileName.of(whole.getHeader(), Kind.MANIFEST);
-        if (!store(ofManifest, Packing.pack(whole))) {
-            throw new DamagedFileException(ofManifest, "does not read back as it was written");
         }
         return whole;
     }

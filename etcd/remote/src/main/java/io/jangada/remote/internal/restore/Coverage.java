@@ -6,6 +6,7 @@ import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.Span;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -42,10 +43,18 @@ public record Coverage(Chain chain, List<BackupHeader> headers, List<Span> spans
                 isWithin(revision, headers, BackupHeader::getRevision);
             case Moment.AtTime time ->
                 isWithin(time.millis(), headers, BackupHeader::getTimeMillis);
-            case Moment.Latest ignored -> equals(newest) || cluster() != newest.cluster()
-                    || headers.stream().anyMatch(own -> newest.headers.stream()
-                            .anyMatch(other -> own.getRevision() > other.getRevision()));
+            case Moment.Latest ignored ->
+                equals(newest) || !headers.stream().allMatch(newest::supersedes);
         };
+    }
+
+    /* The chains of two commands can overlap. A common run of a member proves that they have one history. */
+    private boolean supersedes(BackupHeader older) {
+        var revisions = headers.stream().mapToLong(BackupHeader::getRevision).summaryStatistics();
+        boolean isSameHistory = headers.stream()
+                .anyMatch(own -> !Collections.disjoint(own.getRunsList(), older.getRunsList()));
+        return older.getCluster() == cluster()
+                && older.getRevision() <= (isSameHistory ? revisions.getMax() : revisions.getMin());
     }
 
     /** The span that restores {@code moment} with the fewest segments, or else from the history in a later snapshot. */
