@@ -82,7 +82,7 @@ public final class OneMember implements AutoCloseable {
         return new OneMember(folder, List.of(ETCD));
     }
 
-    static OneMember jangada(Path folder) throws IOException {
+    public static OneMember jangada(Path folder) throws IOException {
         return new OneMember(folder, List.of());
     }
 
@@ -97,7 +97,7 @@ public final class OneMember implements AutoCloseable {
         start();
     }
 
-    void start(String... moreFlags) throws IOException {
+    public void start(String... moreFlags) throws IOException {
         List<String> flags = flags();
         flags.addAll(List.of(moreFlags));
         if (program.isEmpty()) {
@@ -131,7 +131,7 @@ public final class OneMember implements AutoCloseable {
     }
 
     /** Kills a process, or closes the member in this JVM. */
-    void stop() {
+    public void stop() {
         process.close();
         Optional.ofNullable(server).ifPresent(EtcdServer::close);
         server = null;
@@ -159,7 +159,7 @@ public final class OneMember implements AutoCloseable {
     }
 
     /** Skips {@code bump} revisions, unless this is an etcd without {@code etcdutl} beside it. */
-    void restore(Path backup, long bump) throws IOException {
+    public void restore(Path backup, long bump) throws IOException {
         dropData();
         if (program.isEmpty()) {
             assertDoesNotThrow(() -> Restoration.restore(config(flags()), backup, false,
@@ -180,7 +180,7 @@ public final class OneMember implements AutoCloseable {
         return urls.endpoint();
     }
 
-    Channel asRoot() {
+    public Channel asRoot() {
         return root.logIn(endpoint()).orElseThrow();
     }
 
@@ -189,7 +189,7 @@ public final class OneMember implements AutoCloseable {
     }
 
     /** A new connection as root. */
-    Side side() {
+    public Side side() {
         Side side = new Side("member", root, System::nanoTime);
         side.connect();
         return side;
@@ -229,12 +229,12 @@ public final class OneMember implements AutoCloseable {
     }
 
     /** All keys, with the revision. */
-    RangeResponse keys() {
+    public RangeResponse keys() {
         return KVGrpc.newBlockingStub(asRoot())
                 .range(RangeRequest.newBuilder().setKey(Side.ZERO).setRangeEnd(Side.ZERO).build());
     }
 
-    void compact(long revision) {
+    public void compact(long revision) {
         KVGrpc.newBlockingStub(asRoot()).compact(
                 CompactionRequest.newBuilder().setPhysical(true).setRevision(revision).build());
     }

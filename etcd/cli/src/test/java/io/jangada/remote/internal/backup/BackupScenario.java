@@ -1,0 +1,51 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.restore.Moment;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Gives each test a member in this JVM, its model, and an empty destination. */
+@Tag("thorough")
+@Tag("backups")
+abstract class BackupScenario {
+    Path folder;
+    OneMember member;
+    ModelledSource source;
+    BackupSite site;
+
+    @BeforeEach
+    void open(@TempDir Path temp) throws IOException {
+        folder = temp;
+        member = OneMember.jangada(folder);
+        source = new ModelledSource(member);
+        site = new BackupSite(folder);
+    }
+
+    @AfterEach
+    void close() {
+        try {
+            site.close();
+        } finally {
+            member.close();
+        }
+    }
+
+    /** Runs a command until the present is restorable. */
+    BackupHeader backUp() {
+        site.start(member);
+        BackupHeader report = site.settle(member);
+        site.stopAll();
+        return report;
+    }
+
+    static Moment timeOf(BackupHeader report) {
+        return new Moment.AtTime(report.getTimeMillis(), false);
+    }
+}

@@ -1,0 +1,42 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import io.jangada.remote.internal.migrate.OneMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Backs up etcd (even seeds) or Jangada under random requests and faults, and compares restores with a model. {@code -Djangada.runs} sets
+ * the number of seeds. A seed does not fix the timing, so a failure prints all steps.
+ */
+@Tag("thorough")
+@Tag("backups")
+class RandomBackupsIT {
+    static LongStream seeds() {
+        return LongStream.range(0, Long.getLong("jangada.runs", 4))
+                .map(i -> Long.getLong("jangada.seed", 1) + i);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void eachRestoreEqualsTheModelOrIsRefusedForAFault(long seed,
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws IOException {
+        System.out.println("seed " + seed + ", files in " + folder);
+        try (OneMember member = seed % 2 == 0 ? OneMember.etcd(folder) : OneMember.jangada(folder);
+                BackupSite site = new BackupSite(folder)) {
+            try {
+                System.out.println("seed " + seed + ": "
+                        + new RandomBackup(member, site, new SplittableRandom(seed)).run());
+            } catch (AssertionError | RuntimeException failed) {
+                throw new AssertionError("seed " + seed + ": " + failed + "\n" + site, failed);
+            }
+        }
+    }
+}

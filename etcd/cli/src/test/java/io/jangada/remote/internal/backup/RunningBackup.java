@@ -1,0 +1,79 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.harness.Polling;
+import io.jangada.remote.internal.backup.FaultyDestination.Fault;
+import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.client.Connecting;
+import io.jangada.remote.internal.client.Credentials;
+import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.output.CommandFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** One {@code backup run} on a thread of this JVM. */
+final class RunningBackup implements AutoCloseable {
+    private final Backup backup;
+    private final Path dest;
+    private final CompletableFuture<Void> run;
+    private final AtomicLong halfCallsLeft = new AtomicLong(Long.MAX_VALUE);
+
+    RunningBackup(List<String> endpoints, Path dest, Function<Fault, ChainFiles> files,
+            BackupSettings settings) {
+        this.dest = dest;
+        var client = new EtcdClient(endpoints, Connecting.plain(60_000),
+                new Credentials("root", "secret", ""));
+        backup = new Backup(client, files.apply(this::maybeDie), settings);
+        run = CompletableFuture.runAsync(() -> {
+            try (client) {
+                backup.run();
+            }
+        }, task -> Thread.ofPlatform().daemon().start(task));
+    }
+
+    BackupStatus status() {
+        return backup.status();
+    }
+
+    /** After this many beginnings and ends of calls, no call reaches the destination any more, not even one that cleans up. */
+    void killAfter(int halfCalls) {
+        halfCallsLeft.accumulateAndGet(halfCalls, Math::min);
+    }
+
+    private void maybeDie(FaultyDestination.Call call) throws IOException {
+        long left = halfCallsLeft.getAndDecrement();
+        if (left > 0) {
+            return;
+        }
+        backup.stop();
+        if (left == 0 && call.willCreate("")) {
+            Path folder = Files.createDirectories(dest.resolve(call.name()).resolveSibling(""));
+            Files.writeString(Files.createTempFile(folder, ".jangada-0-", ".part"), "half a file");
+        }
+        throw new IOException("killed");
+    }
+
+    /** Whether the command has exited. Its only permitted error is that it could not read the destination at its start. */
+    boolean hasExited() {
+        boolean isDone = run.isDone();
+        if (run.isCompletedExceptionally()) {
+            assertThat(run.exceptionNow()).isInstanceOf(CommandFailure.class)
+                    .hasMessageStartingWith("cannot read DEST");
+        }
+        return isDone;
+    }
+
+    /** Stops the command as SIGTERM does. */
+    @Override
+    public void close() {
+        backup.stop();
+        Polling.until(() -> "the exit of the command", Polling.PATIENCE, this::hasExited);
+    }
+}
