@@ -4,7 +4,9 @@ package io.jangada.remote.internal.destination;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 
@@ -18,14 +20,14 @@ public interface Destination extends AutoCloseable {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** The names of the folders, in any order. */
+    /** The names of the folders, in any order. A folder may be empty. */
     List<String> folders() throws IOException;
 
     /** The sizes of the files in {@code folder} whose own names sort after {@code after}, by those names. Empty for a missing folder. */
     Map<String, Long> files(String folder, String after) throws IOException;
 
     /**
-     * Opens a file.
+     * Opens a file. If the transfer breaks, the stream throws a plain {@link IOException}.
      *
      * @throws NoSuchFileException only if the destination answers, and lacks the file
      */

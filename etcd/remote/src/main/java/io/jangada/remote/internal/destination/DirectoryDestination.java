@@ -1,16 +1,17 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.destination;
 
-import io.jangada.mvcc.RangeOptions.Content;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -76,6 +77,8 @@ public final class DirectoryDestination implements Destination {
         } catch (NoSuchFileException ignored) {
             existing(root);
             return List.of();
+        } catch (UncheckedIOException failed) {
+            throw new IOException(failed.getMessage(), failed);
         }
     }
 
@@ -85,7 +88,11 @@ public final class DirectoryDestination implements Destination {
         for (String name : names(folder)) {
             try {
                 if (name.compareTo(after) > 0 && !UNFINISHED.matcher(name).matches()) {
-                    sizes.put(name, Files.size(root.resolve(folder).resolve(name)));
+                    var file = Files.readAttributes(root.resolve(folder).resolve(name),
+                            BasicFileAttributes.class);
+                    if (file.isRegularFile()) {
+                        sizes.put(name, file.size());
+                    }
                 }
             } catch (NoSuchFileException ignored) {
                 existing(root);
@@ -116,6 +123,8 @@ public final class DirectoryDestination implements Destination {
                 out.force(true);
             }
             publish(part, file);
+        } catch (NoSuchFileException deleted) {
+            throw new IOException("another process has deleted " + deleted.getFile(), deleted);
         } finally {
             Files.deleteIfExists(part);
         }
@@ -138,7 +147,7 @@ public final class DirectoryDestination implements Destination {
         Path file = existing(root).resolve(name);
         Files.deleteIfExists(file);
         try {
-            if (!Files.isSymbolicLink(file.resolveSibling(""))) {
+            if (Files.isDirectory(file.resolveSibling(""), LinkOption.NOFOLLOW_LINKS)) {
                 Files.deleteIfExists(file.resolveSibling(""));
             }
         } catch (DirectoryNotEmptyException ignored) {
