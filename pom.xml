@@ -105,6 +105,7 @@
     <jctools.version>4.0.7</jctools.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <otel.version>1.68.0</otel.version>
+    <awssdk.version>2.61.7</awssdk.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>

@@ -220,7 +220,7 @@
               <path>
                 <from>${project.build.directory}/program</from>
                 <into>/usr/local</into>
-                <includes>bin/*,lib/*.*,licenses/*,LICENSE</includes>
+                <includes>bin/*,lib/*.*,lib/s3/*,licenses/*,LICENSE</includes>
               </path>
               <path>
                 <from>${project.build.directory}/image</from>

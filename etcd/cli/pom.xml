@@ -20,6 +20,8 @@
     <train.skip>true</train.skip>
     <!-- Only archives and packages need the licences. -->
     <assembly.skipAssembly>false</assembly.skipAssembly>
+    <!-- The S3 client, and the libraries that only it needs. -->
+    <s3.groups>software.amazon,org.apache.httpcomponents,org.reactivestreams</s3.groups>
   </properties>
   <dependencies>
     <dependency>
@@ -103,7 +105,7 @@
                 <fileset>
                   <directory>${project.build.directory}/dist/lib</directory>
                   <includes>
-                    <include>*.jar</include>
+                    <include>**/*.jar</include>
                   </includes>
                   <!-- Made anew only if it has changed; class data are of no use with another one. -->
                   <excludes>
@@ -170,6 +172,19 @@
             <configuration>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>${s3.groups}</excludeGroupIds>
+            </configuration>
+          </execution>
+          <execution>
+            <id>distribution-s3-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/dist/lib/s3</outputDirectory>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>${s3.groups}</includeGroupIds>
             </configuration>
           </execution>
           <!-- Loaded in place; otherwise each start would write copies into a temporary folder, where they may not be executable. -->
@@ -205,7 +220,7 @@
                   <overWrite>true</overWrite>
                 </artifactItem>
               </artifactItems>
-              <includes>%regex[licenses/(Apache-2.0|BSD-[23]-Clause|bzip2-1.0.6|CC0-1.0|EPL-2.0|GPL-2.0-only|LGPL-2.1-only|MIT|Zlib).txt]</includes>
+              <includes>%regex[licenses/(Apache-2.0|BSD-[23]-Clause|bzip2-1.0.6|CC0-1.0|EPL-2.0|GPL-2.0-only|LGPL-2.1-only|MIT|MIT-0|Zlib).txt]</includes>
               <outputDirectory>${project.build.directory}/dist</outputDirectory>
             </configuration>
           </execution>

@@ -23,6 +23,7 @@ final class Contents {
             List.of("librocksdbjni-linux64.so", "libnetty_transport_native_epoll_x86_64.so"),
             "arm64", List.of("librocksdbjni-linux-aarch64.so",
                     "libnetty_transport_native_epoll_aarch_64.so"));
+    private static final List<String> WITHOUT_HOLDER = List.of("Apache-2.0", "MIT-0");
     private static final Pattern LICENCE = Pattern.compile("\\G *\\(([^)]+)\\)");
     private static final Pattern ARTIFACT = Pattern.compile("\\(([^: ]+):([^: ]+):([^: ]+) - ");
 
@@ -41,7 +42,7 @@ final class Contents {
         }
     }
 
-    /** Each jar is listed, each licence has its text, and each licence other than Apache's has its copyright holder. */
+    /** Each jar is listed, each licence has its text, and each licence that asks for it has its copyright holder. */
     static void hasAllLicences(Path home) throws IOException {
         String jars = Files.readString(home.resolve("licenses/JARS.txt"));
         String notice = Files.readString(home.resolve("licenses/NOTICE.txt"));
@@ -58,8 +59,9 @@ final class Contents {
             }
             String name = artifact.group(2) + "-" + artifact.group(3);
             unlisted.removeIf(jar -> jar.startsWith(name));
-            if (!licences(line).contains("Apache-2.0") && entries(home, name + ".jar").stream()
-                    .noneMatch(entry -> entry.contains("LICENSE"))) {
+            if (licences(line).stream().noneMatch(WITHOUT_HOLDER::contains)
+                    && entries(home, name + ".jar").stream()
+                            .noneMatch(entry -> entry.contains("LICENSE"))) {
                 assertThat(notice).contains(artifact.group(1) + ": Copyright");
             }
         }
@@ -71,14 +73,17 @@ final class Contents {
     }
 
     private static List<String> foreignJars(Path home) throws IOException {
-        List<String> jars = names(home.resolve("lib")).stream()
+        List<String> jars = Stream
+                .concat(names(home.resolve("lib")).stream(), names(home.resolve("lib/s3")).stream())
                 .filter(name -> name.endsWith(".jar") && !name.startsWith("jangada-")).toList();
         assertThat(jars).isNotEmpty();
         return jars;
     }
 
     private static List<String> entries(Path home, String jar) throws IOException {
-        try (ZipFile zip = new ZipFile(home.resolve("lib").resolve(jar).toFile())) {
+        Path ofS3 = home.resolve("lib/s3").resolve(jar);
+        Path file = Files.exists(ofS3) ? ofS3 : home.resolve("lib").resolve(jar);
+        try (ZipFile zip = new ZipFile(file.toFile())) {
             return zip.stream().map(ZipEntry::getName).toList();
         }
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packages")
 class DebianIT {
     private static final Path PACKAGE = Built.file("-" + Built.ARCHITECTURE + ".deb");
-    private static final long PACKAGE_BYTES_MAX = 85_000_000;
+    private static final long PACKAGE_BYTES_MAX = 96_000_000;
     /** No systemd runs in the copy. So this starts the command of the unit, with the unit's user and variables. */
     private static final String LIFE = """
             unit=/lib/systemd/system/jangada.service

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,19 @@ class DistributionIT {
         assertThat(start(Path.of(Program.path()), Map.of(), "version").exits(0).lines())
                 .anyMatch(line -> line.matches("Jangada Version: \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?"))
                 .anyMatch(line -> line.matches("Git SHA: " + commit));
+    }
+
+    @Test
+    void jarsOfAMemberHaveNoS3Client() throws IOException {
+        try (var jars = Files.newDirectoryStream(etcd().resolveSibling("../lib"), "*.jar")) {
+            for (Path jar : jars) {
+                try (ZipFile zip = new ZipFile(jar.toFile())) {
+                    assertThat(zip.stream().map(ZipEntry::getName)).as("%s", jar)
+                            .noneMatch(name -> name.startsWith("software/amazon/")
+                                    || name.startsWith("org/apache/hc/"));
+                }
+            }
+        }
     }
 
     @Test

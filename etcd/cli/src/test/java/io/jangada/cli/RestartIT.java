@@ -37,6 +37,7 @@ class RestartIT {
                 .hasSizeLessThan(CLASSES_MAX)
                 .anyMatch(line -> line.contains("io.netty.handler.ssl.JdkSslContext "));
         assertThat(lines).filteredOn(line -> line.contains("BouncyCastleProvider")).isEmpty();
+        assertThat(lines).filteredOn(line -> line.contains("awssdk")).isEmpty();
         assertThat(lines).filteredOn(line -> line.matches(".* source: file:.*/jangada-[^/]*\\.jar"))
                 .hasSizeLessThan(UNRECORDED_MAX);
         assertThat(lines).filteredOn(line -> line.matches(".*Loaded library .*rocksdb.*"))

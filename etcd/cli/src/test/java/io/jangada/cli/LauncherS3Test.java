@@ -1,0 +1,29 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which commands get the S3 client. */
+class LauncherS3Test {
+    @ParameterizedTest
+    @CsvSource({"jangada backup list s3://bucket, true", "jangada --user=a undo key, true",
+        "jangada backup list folder, false",
+        "jangada server --name undo, false", "etcd --name=s3://bucket, false",
+        "jangada train, false", "jangada demo, false"})
+    void onlyCommandsThatMayNeedItHaveIt(String call, boolean hasClient, @TempDir Path folder)
+            throws IOException {
+        String[] words = call.split(" ", 2);
+
+        String command = new Launcher(folder).with("THEN", "echo \"$CLASSPATH\"")
+                .run(words[0], words[1].split(" ", 0)).output();
+
+        assertThat(command).contains("/lib/*.jar");
+        assertThat(command.contains("/lib/s3/")).as(command).isEqualTo(hasClient);
+    }
+}
