@@ -42,7 +42,7 @@ class ArchivesIT {
         }
     }
 
-    /* With the features that need other modules of the JDK than the first: YAML, TLS, metrics of the JVM, and spans. */
+    /* With the features that need other modules of the JDK than the first: YAML, TLS, metrics of the JVM, spans, and S3. */
     @Test
     void theOtherArchiveRunsOnItsOwnRuntime(@TempDir Path folder) throws Exception {
         Path home = unpacked(Built.file("-linux-" + Built.ARCHITECTURE + ".tar.gz"), folder);
@@ -74,6 +74,11 @@ class ArchivesIT {
                     "--command-timeout=60s", "trace", "put", "key", "value")).contains("committed");
             assertThat(member.await(metrics + "/metrics")).contains("jvm_memory_used_bytes",
                     "process_cpu_seconds_total");
+            assertThat(Programs.run(1, "env", "-i", "AWS_EC2_METADATA_DISABLED=true",
+                    "AWS_ACCESS_KEY_ID=key", "AWS_SECRET_ACCESS_KEY=secret",
+                    "HOME=" + folder, home + "/bin/jangada", "backup", "list", "s3://bucket",
+                    "--s3-endpoint=" + metrics))
+                    .contains("the server answers HTTP 404");
             member.stop();
             assertThat(member.log()).doesNotContain("NoClassDefFoundError",
                     "ClassNotFoundException");

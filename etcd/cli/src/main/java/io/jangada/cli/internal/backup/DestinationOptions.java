@@ -3,11 +3,15 @@ package io.jangada.cli.internal.backup;
 
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.destination.DirectoryDestination;
+import io.jangada.remote.internal.destination.s3.S3Address;
+import io.jangada.remote.internal.destination.s3.S3Destination;
+import io.jangada.remote.internal.destination.s3.S3Settings;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Opens DEST. */
 @Command
@@ -15,22 +19,41 @@ public final class DestinationOptions {
     /** For the help. */
     public static final String DEST = "A directory, or s3://BUCKET/PREFIX.";
 
+    @Option(names = "--s3-endpoint", paramLabel = "URL", description = "The S3 server (default: AWS_ENDPOINT_URL, or else AWS).")
+    private String endpoint = "";
+    @Option(names = "--s3-region", paramLabel = "REGION", description = "The bucket's region (default: AWS_REGION, the profile's region, or us-east-1).")
+    private String region = "";
+    @Option(names = "--s3-cacert", paramLabel = "FILE", description = "The CA certificates for the S3 server (default: AWS_CA_BUNDLE, or those of the JDK).")
+    private String caFile = "";
+
     /** Opens an existing destination. The caller closes it. */
     public Destination open(String dest) throws IOException {
+        if (dest.startsWith(S3Address.SCHEME)) {
+            return new S3Destination(S3Address.parse(dest),
+                    S3Settings.of(endpoint, region, caFile));
+        }
         return new DirectoryDestination(directory(dest));
     }
 
-    /** The same, but makes a missing directory. */
+    /** The same, but makes a missing directory. A bucket must exist. */
     Destination create(String dest) throws IOException {
-        DirectoryDestination.makeDirectory(directory(dest));
+        if (!dest.startsWith(S3Address.SCHEME)) {
+            DirectoryDestination.makeDirectory(directory(dest));
+        }
         return open(dest);
     }
 
     /* A mistyped URL must not become a local directory. */
-    private static Path directory(String dest) {
+    private Path directory(String dest) {
         if (dest.isBlank() || dest.matches("(?s)\\w{2,}(:|//).*")) {
             throw CommandFailure.badArguments(
-                    "DEST is " + GoText.quoted(dest) + ", not a directory or s3://BUCKET/PREFIX");
+                    "DEST is " + S3Address.quoted(dest)
+                            + ", not a directory or s3://BUCKET/PREFIX");
+        }
+        if (!(endpoint + region + caFile).isEmpty()) {
+            throw CommandFailure.badArguments(
+                    "the --s3 flags need s3://BUCKET/PREFIX, but DEST is the directory "
+                            + GoText.quoted(dest));
         }
         return Path.of(dest);
     }

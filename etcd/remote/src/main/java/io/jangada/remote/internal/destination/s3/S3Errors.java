@@ -1,0 +1,92 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.destination.s3;
+
+import com.google.common.base.Throwables;
+import io.jangada.remote.internal.output.TerminalText;
+import io.jangada.server.error.internal.FileErrors;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.security.cert.CertPathBuilderException;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.xml.stream.XMLStreamException;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
+import software.amazon.awssdk.core.exception.SdkException;
+
+/** Turns the SDK's failures into those of a destination. A message has no request ID, so a lasting failure is reported once. */
+final class S3Errors {
+    static final String NOT_S3 = "the response is not valid S3 (see --s3-endpoint)";
+
+    private S3Errors() {}
+
+    /**
+     * Runs {@code request}.
+     *
+     * @param action the permission that it needs
+     */
+    static <A> A call(String action, S3Address address, Supplier<A> request) throws IOException {
+        String failure = action + " failed in the bucket " + address.bucket() + ": ";
+        try {
+            return request.get();
+        } catch (AwsServiceException refused) {
+            throw refusal(refused, failure + reason(refused));
+        } catch (SdkException | UncheckedIOException | IllegalArgumentException
+                | IllegalStateException failed) {
+            throw new IOException(failure + reason(failed), failed);
+        }
+    }
+
+    /* These exceptions name no file, or FileErrors would look for it on the disk. A missing bucket and a proxy also answer 404. */
+    private static IOException refusal(AwsServiceException refused, String message) {
+        if ("NoSuchKey".equals(refused.awsErrorDetails().errorCode())) {
+            return new NoSuchFileException(null, null, message);
+        }
+        return switch (refused.statusCode()) {
+            case HttpURLConnection.HTTP_PRECON_FAILED ->
+                new FileAlreadyExistsException(null, null, message);
+            case HttpURLConnection.HTTP_FORBIDDEN -> new AccessDeniedException(null, null, message);
+            default -> new IOException(message, refused);
+        };
+    }
+
+    static String reason(Exception failure) {
+        if (failure instanceof AwsServiceException refused) {
+            return answer(refused.statusCode(), refused.awsErrorDetails());
+        }
+        Throwable cause = Throwables.getRootCause(failure);
+        if (failure instanceof ApiCallAttemptTimeoutException
+                || cause instanceof SocketTimeoutException) {
+            return "the connection has stalled";
+        }
+        String text = switch (cause) {
+            case UnknownHostException unknown -> "cannot resolve " + unknown.getMessage();
+            case NoSuchFileException missing -> missing.getFile() + " does not exist";
+            case CertPathBuilderException ignored ->
+                "the server's certificate has an unknown CA (see --s3-cacert and AWS_CA_BUNDLE)";
+            case XMLStreamException ignored -> NOT_S3;
+            default -> FileErrors.message(cause);
+        };
+        return TerminalText
+                .line(text.replaceFirst("(?s)( \\(SDK Attempt Count|: ProfileFile\\().*", ""));
+    }
+
+    private static String answer(int status, AwsErrorDetails details) {
+        if (details.errorCode() == null) {
+            return "the server answers HTTP " + status;
+        }
+        Optional<String> region = details.sdkHttpResponse()
+                .firstMatchingHeader("x-amz-bucket-region")
+                .filter(ignored -> status == HttpURLConnection.HTTP_MOVED_PERM);
+        return TerminalText.line(region.map(name -> "it needs --s3-region " + name).orElseGet(
+                () -> details.errorCode()
+                        + (details.errorMessage() == null ? "" : ": " + details.errorMessage())));
+    }
+}

@@ -1,0 +1,94 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.destination.s3;
+
+import io.jangada.remote.internal.output.CommandFailure;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How a command reaches S3. For an empty text, the usual variable applies.
+ *
+ * @param variables the environment; the SDK reads the credentials by itself
+ * @param stallMax how long the store may be silent before an attempt fails
+ */
+public record S3Settings(String endpoint, String region, String caFile,
+        Map<String, String> variables, Duration stallMax) {
+
+    private static final Duration STALL_MAX = Duration.ofSeconds(20);
+    private static final int PORT_MAX = 65_535;
+
+    public S3Settings {
+        variables = Map.copyOf(variables);
+    }
+
+    /** These flags, and the variables of this process. */
+    public static S3Settings of(String endpoint, String region, String caFile) {
+        return new S3Settings(endpoint, region, caFile, System.getenv(), STALL_MAX);
+    }
+
+    /** A text, and the flag or variable that it comes from. */
+    record Value(String source, String text) {
+        URI url() {
+            try {
+                URI url = new URI(text);
+                if (text.matches("https?://[^?#]+") && url.getHost() != null
+                        && url.getPort() <= PORT_MAX) {
+                    return url;
+                }
+            } catch (URISyntaxException ignored) {
+                // Its message would show a password.
+            }
+            throw refused("not http://HOST[:PORT] or https://HOST[:PORT]");
+        }
+
+        CommandFailure refused(String reason) {
+            return CommandFailure
+                    .badArguments(source + " is " + S3Address.quoted(text) + ", " + reason);
+        }
+    }
+
+    Optional<URI> chosenEndpoint() {
+        return flag("--s3-endpoint", endpoint)
+                .or(() -> variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")).map(value -> {
+                    if (value.text().contains("@")) {
+                        throw value.refused(
+                                "but keys belong in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+                    }
+                    return value.url();
+                });
+    }
+
+    Optional<String> chosenRegion() {
+        return flag("--s3-region", region).or(() -> variable("AWS_REGION", "AWS_DEFAULT_REGION"))
+                .map(value -> {
+                    if (!value.text().matches("\\p{Alnum}[-\\p{Alnum}]*")) {
+                        throw value.refused("not a region such as eu-west-1");
+                    }
+                    return value.text();
+                });
+    }
+
+    Optional<Value> chosenCaFile() {
+        return flag("--s3-cacert", caFile).or(() -> variable("AWS_CA_BUNDLE"));
+    }
+
+    private static Optional<Value> flag(String name, String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(new Value(name, text));
+    }
+
+    /** The first of these variables that is not empty. */
+    Optional<Value> variable(String... names) {
+        return Stream.of(names).map(name -> new Value(name, variables.getOrDefault(name, "")))
+                .filter(value -> !value.text().isEmpty()).findFirst();
+    }
+
+    /** Leaves out the values, which may be secret. */
+    @Override
+    public String toString() {
+        return "S3Settings";
+    }
+}
