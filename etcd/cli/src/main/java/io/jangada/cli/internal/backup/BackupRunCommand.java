@@ -14,8 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,7 +23,6 @@ import picocli.CommandLine.Parameters;
 @Command(name = "run", description = "Save full snapshots on a schedule, and every revision between them. Runs until you stop it.", mixinStandardHelpOptions = true)
 final class BackupRunCommand implements Callable<Integer> {
     private static final Duration DURATION_MIN = Duration.ofSeconds(1);
-    private static final Duration STOP_MAX = Duration.ofSeconds(20);
 
     @Parameters(paramLabel = "DEST", description = DestinationOptions.DEST)
     private String dest = "";
@@ -38,6 +35,9 @@ final class BackupRunCommand implements Callable<Integer> {
 
     @Option(names = "--keep", paramLabel = "DURATION", defaultValue = "7d", description = "How long each moment stays restorable (default: ${DEFAULT-VALUE}).")
     private String keep = "";
+
+    @Option(names = MetricsPort.FLAG, paramLabel = "HOST:PORT", description = "Serve /metrics for Prometheus there, without TLS (default: no port).")
+    private String metricsAddress = "";
 
     @Mixin
     private TempDirOption tempDir = new TempDirOption();
@@ -59,8 +59,9 @@ final class BackupRunCommand implements Callable<Integer> {
         }
         return source.run((client, ignored) -> {
             try (Destination destination = options.create(dest)) {
-                runUntilSignal(new Backup(client,
-                        new ChainFiles(destination, new Progress(System.out::println)), settings));
+                run(new Backup(client,
+                        new ChainFiles(destination, new Progress(System.out::println)), settings),
+                        settings);
             }
         });
     }
@@ -72,17 +73,13 @@ final class BackupRunCommand implements Callable<Integer> {
                                 + ", not a duration of at least 1s, such as 90s, 6h or 7d"));
     }
 
-    /* After SIGTERM or SIGINT, the JVM waits for the last round. */
-    private static void runUntilSignal(Backup backup) {
-        CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            backup.stop();
-            ended.completeOnTimeout(false, STOP_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
-        }, "backup-stop"));
-        try {
-            backup.run();
-        } finally {
-            ended.complete(true);
+    private void run(Backup backup, BackupSettings settings) {
+        MetricsPort port = metricsAddress.isEmpty()
+                ? null
+                : new MetricsPort(metricsAddress,
+                        new BackupMetrics(backup.status(), settings).registry());
+        try (port) {
+            new UntilSignal(backup).run();
         }
     }
 }

@@ -34,6 +34,7 @@ public final class Backup {
     /** Where this command has stopped appending. It spares a listing, which can take longer than the lag. */
     private @Nullable ChainEnd known;
     private boolean hasListed;
+    private boolean hasLastRound;
 
     /** Prepares the backup, without a call to the cluster or the destination. The caller closes both. */
     public Backup(EtcdClient client, ChainFiles files, BackupSettings settings) {
@@ -51,6 +52,11 @@ public final class Backup {
         stop.countDown();
     }
 
+    /** After {@link #run}, on its thread: whether it has stored a round that began after the stop, or left the chain to another command. */
+    public boolean hasLastRound() {
+        return hasLastRound;
+    }
+
     /**
      * Blocks until {@link #stop}.
      *
@@ -65,9 +71,11 @@ public final class Backup {
                         record(lastSegment(), upkeep);
                     }
                 } catch (StatusRuntimeException failed) {
+                    hasLastRound = false;
                     job.status().failed();
                     throw failed;
                 } catch (IOException failed) {
+                    hasLastRound = false;
                     job.status().failed();
                     String reason = "cannot read " + job.files().destination() + ": "
                             + FileErrors.message(failed);
@@ -139,11 +147,13 @@ public final class Backup {
         boolean hasFailed = false;
         while (true) {
             boolean isLast = stop.getCount() == 0;
+            boolean skipsRound = appender.isFull();
             Deadline next = Calls.deadline(job.settings().round());
             if (!appender.isFull()) {
                 appender.add(observer.observe(appender.last().header()));
             }
             Outcome outcome = appender.flush();
+            hasLastRound = !skipsRound && outcome != Outcome.FAILED;
             if (outcome == Outcome.TAKEN) {
                 return;
             }

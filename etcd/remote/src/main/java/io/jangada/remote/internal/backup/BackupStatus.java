@@ -46,6 +46,11 @@ public final class BackupStatus {
         return restorable;
     }
 
+    /** The end of the newest stored round, even if its chain has no snapshot yet; all 0 if there is none. */
+    public synchronized BackupHeader lastSegment() {
+        return stored;
+    }
+
     /** The time of the newest snapshot; 0 if none is known. */
     public synchronized long snapshotMillis() {
         return snapshot.getTimeMillis();

@@ -1,0 +1,54 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.backup;
+
+import io.jangada.remote.internal.backup.BackupSettings;
+import io.jangada.remote.internal.backup.BackupStatus;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+
+/** The metrics of a running backup. They are timestamps, not ages, so a backup that hangs cannot look current. */
+final class BackupMetrics {
+    private static final String PREFIX = "jangada_backup_";
+
+    private final PrometheusRegistry registry = new PrometheusRegistry();
+
+    BackupMetrics(BackupStatus status, BackupSettings settings) {
+        seconds("restorable_timestamp", "The newest restorable moment; 0 if none is known.",
+                () -> status.restorable().getTimeMillis());
+        gauge("restorable_revision", "The revision of the newest restorable moment.",
+                () -> (double) status.restorable().getRevision());
+        gauge("restorable_chain", "The chain of the newest restorable moment.",
+                () -> (double) status.restorable().getChain());
+        seconds("segment_timestamp", "The time of the newest stored segment; 0 if none is known.",
+                () -> status.lastSegment().getTimeMillis());
+        seconds("snapshot_timestamp", "The time of the newest snapshot; 0 if none is known.",
+                status::snapshotMillis);
+        seconds("max_lag", "The value of --max-lag.", settings.lagMax()::toMillis);
+        seconds("snapshot_interval", "The value of --snapshot-interval.",
+                settings.snapshotInterval()::toMillis);
+        counter("failures", "Failures of the cluster or the destination.", status::failureCount);
+        counter("gaps", "Chains that this process could not continue.", status::gapCount);
+    }
+
+    /** Thread-safe. */
+    PrometheusRegistry registry() {
+        return registry;
+    }
+
+    private void seconds(String name, String help, LongSupplier millis) {
+        gauge(name + "_seconds", help, () -> millis.getAsLong() / 1e3);
+    }
+
+    private void gauge(String name, String help, DoubleSupplier value) {
+        GaugeWithCallback.builder().name(PREFIX + name).help(help)
+                .callback(gauge -> gauge.call(value.getAsDouble())).register(registry);
+    }
+
+    private void counter(String name, String help, LongSupplier count) {
+        CounterWithCallback.builder().name(PREFIX + name + "_total").help(help)
+                .callback(counter -> counter.call((double) count.getAsLong())).register(registry);
+    }
+}
