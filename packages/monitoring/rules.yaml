@@ -1,15 +1,18 @@
 # Alerts for Prometheus. Give each cluster a job of its own, with "jangada" in its name.
+# Give each "jangada backup run" destination a job of its own too, with "continuous-backup" in its name.
 groups:
   - name: jangada
     rules:
       - alert: JangadaMemberDown
-        expr: up{job=~".*jangada.*"} == 0
+        expr: up{job=~".*jangada.*", job!~".*continuous-backup.*"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer. Start it, or read its log."
       - alert: JangadaNoMajority
-        expr: sum by (job) (up{job=~".*jangada.*"}) * 2 <= count by (job) (up{job=~".*jangada.*"})
+        expr: >-
+          sum by (job) (up{job=~".*jangada.*", job!~".*continuous-backup.*"}) * 2
+          <= count by (job) (up{job=~".*jangada.*", job!~".*continuous-backup.*"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -23,8 +26,8 @@ groups:
           summary: "No member of {{ $labels.job }} reaches member {{ $labels.Remote }}. Check that it runs, and its network."
       - alert: JangadaNoTargets
         expr: >-
-          (max by (job) (max_over_time(up{job=~".*jangada.*"}[1d])) unless on (job) up)
-          or on () absent(up{job=~".*jangada.*"})
+          (max by (job) (max_over_time(up{job=~".*jangada.*", job!~".*continuous-backup.*"}[1d])) unless on (job) up)
+          or on () absent(up{job=~".*jangada.*", job!~".*continuous-backup.*"})
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -115,3 +118,46 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} will soon refuse connections. Raise its limit on open files."
+  # These rules judge a job, not its instances: a new pod has a new address, and a second command may stand by.
+  - name: jangada-backup
+    rules:
+      # Fires for each known backup that does not prove to be current: also if its process is gone, crashes, or has never stored a file.
+      # During the first snapshot, current segments are enough. The 120 s allow for the scrape interval.
+      - alert: JangadaBackupTooOld
+        expr: >-
+          max by (job) (max_over_time(up{job=~".*continuous-backup.*"}[1d]) or max_over_time(jangada_backup_max_lag_seconds[1d]))
+          unless on (job)
+          time() - (jangada_backup_restorable_timestamp_seconds > 0 or jangada_backup_segment_timestamp_seconds)
+          < jangada_backup_max_lag_seconds + 120
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} cannot restore the last minutes. Check that jangada backup run is running, and read its log."
+      - alert: JangadaBackupHasNoSnapshot
+        expr: max by (job) (max_over_time(jangada_backup_restorable_timestamp_seconds[10m])) == 0
+        for: 1h
+        labels: {severity: critical}
+        annotations:
+          summary: "The chain of {{ $labels.job }} has had no snapshot for an hour, so you cannot restore it. Read the backup's log."
+      - alert: JangadaBackupSnapshotOverdue
+        expr: >-
+          time() - max by (job) (max_over_time(jangada_backup_snapshot_timestamp_seconds[10m]) > 0)
+          > max by (job) (max_over_time(jangada_backup_snapshot_interval_seconds[10m])) + 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The next snapshot of {{ $labels.job }} is over an hour late. Read the backup's log."
+      - alert: JangadaBackupKeepsFailing
+        expr: sum by (job) (increase(jangada_backup_failures_total[10m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has had failures for half an hour. Read the backup's log."
+      # A process finds most gaps before its first scrape, so jangada_backup_gaps_total would show no increase.
+      - alert: JangadaBackupNewChain
+        expr: >-
+          max by (job) (jangada_backup_restorable_chain)
+          > max by (job) (max_over_time(jangada_backup_restorable_chain[1d] offset 30m) > 0)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has begun a new chain, and may lack some moments. jangada backup list shows which, and why."

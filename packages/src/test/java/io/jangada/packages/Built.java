@@ -12,6 +12,7 @@ final class Built {
     static final Path PACKAGES = Path.of(System.getProperty("jangada.packages", ""));
     /** The server's program, not packed. */
     static final String ETCD = CLI.resolve("dist/bin/etcd").toString();
+    static final String JANGADA = CLI.resolve("dist/bin/jangada").toString();
 
     private Built() {}
 

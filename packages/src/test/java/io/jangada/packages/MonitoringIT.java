@@ -32,7 +32,7 @@ class MonitoringIT {
     private static final Set<String> OF_PROMETHEUS = Set.of("by", "count", "group_right",
             "histogram_quantile", "min",
             "absent", "increase", "max", "max_over_time", "or", "unless", "offset", "on", "rate",
-            "sum", "up", "job", "instance");
+            "sum", "time", "up", "job", "instance");
 
     /** All values of the key {@code expr}, at any depth. JSON is YAML, too. */
     private static List<String> queries(Path file) throws IOException {
@@ -57,9 +57,14 @@ class MonitoringIT {
 
     @Test
     void eachAlertFiresForItsFaultAndNotForASoundMember() throws Exception {
-        Path test = Path.of("src/test/resources/rules-test.yaml");
-        Programs.run("promtool", "test", "rules", test.toString());
-        assertThat(Files.readAllLines(test)).filteredOn(line -> line.contains("alertname="))
+        Path ofMembers = Path.of("src/test/resources/rules-test.yaml");
+        Path ofBackups = ofMembers.resolveSibling("backup-rules-test.yaml");
+
+        Programs.run("promtool", "test", "rules", ofMembers.toString(), ofBackups.toString());
+
+        assertThat(Pattern.compile("alertname=\"\\w+")
+                .matcher(Files.readString(ofMembers) + Files.readString(ofBackups))
+                .results().map(MatchResult::group).distinct())
                 .hasSameSizeAs(queries(RULES));
     }
 
@@ -76,16 +81,23 @@ class MonitoringIT {
     }
 
     @Test
-    void aRunningMemberHasEachMetricAndLabel(@TempDir Path folder) throws Exception {
+    void aRunningMemberOrBackupHasEachMetricAndLabel(@TempDir Path folder) throws Exception {
         Set<String> used = names(
                 Stream.concat(queries(RULES).stream(), queries(DASHBOARD).stream()));
         used.removeAll(OF_PROMETHEUS);
         String url = Member.freeUrl();
+        String backupUrl = Member.freeUrl();
         List<String> peers = List.of(Member.freeUrl(), Member.freeUrl());
         try (Member member = start(folder, 0, url, peers);
-                Member peer = start(folder, 1, Member.freeUrl(), peers)) {
+                Member peer = start(folder, 1, Member.freeUrl(), peers);
+                Member backup = new Member(
+                        List.of(Built.JANGADA, "backup", "run", folder.resolve("backup").toString(),
+                                "--endpoints=" + url,
+                                "--metrics-address=" + backupUrl.replace("http://", "")),
+                        Map.of("JANGADA_JAVA_OPTS", "-XX:TieredStopAtLevel=1"),
+                        folder.resolve("backup.log"))) {
             member.put(url);
-            String metrics = member.await(url + "/metrics");
+            String metrics = member.await(url + "/metrics") + backup.await(backupUrl + "/metrics");
             peer.stop();
             assertThat(used).hasSizeGreaterThan(25)
                     .isSubsetOf(names(metrics.lines().filter(line -> !line.startsWith("#"))));
