@@ -179,6 +179,21 @@
                   <dst>/etc/default/jangada</dst>
                   <conffile>true</conffile>
                 </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/main/debian/jangada-backup.service</src>
+                  <dst>/lib/systemd/system/jangada-backup.service</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/main/debian/jangada-backup.env</src>
+                  <dst>/etc/default/jangada-backup</dst>
+                  <conffile>true</conffile>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>600</filemode>
+                  </mapper>
+                </data>
               </dataSet>
             </configuration>
           </execution>

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +33,26 @@ class DebianIT {
             test "$(ls /usr/lib/jangada/copies | wc -l)" = 1
             dpkg --purge jangada
             test ! -e /usr/lib/jangada -a ! -L /usr/bin/jangada -a ! -e /etc/default/jangada
-            stat -c 'kept: %n %U %a' /var/lib/jangada /var/lib/jangada/member
+            test ! -e /etc/default/jangada-backup -a ! -e /var/cache/jangada-backup
+            stat -c 'kept: %n %U %a' /var/lib/jangada /var/lib/jangada/member '/opt/my backups'/chain-*
+            """;
+    /** The same for the backup's unit. It takes the endpoint, and the URL for metrics. */
+    private static final String BACKUP = """
+            unit=/lib/systemd/system/jangada-backup.service
+            setting() { sed -n "s/^$1=//p" $unit; }
+            user=$(setting User) variables=$(setting EnvironmentFile)
+            if command -v systemd-analyze; then test -z "$(systemd-analyze verify $unit 2>&1 | grep jangada | tee /dev/stderr)"; fi
+            test -z "$(find /etc/systemd -name 'jangada*')"
+            ls -l "$variables" | grep '^-rw-------.* root '
+            install -d -o "$user" '/opt/my backups' "/var/cache/$(setting CacheDirectory)"
+            edit() { sed -i "s|^#$1=.*|$1='$2'|" "$variables"; }
+            edit DEST '/opt/my backups'
+            edit ETCDCTL_ENDPOINTS "$1"
+            edit JANGADA_METRICS_ADDRESS "${2#http://}"
+            export "$(setting Environment)"
+            set -a; . "$variables"; set +a
+            IFS= # systemd does not split ${DEST} into words.
+            eval "exec setpriv --reuid $user --regid $user --init-groups --no-new-privs --bounding-set -all $(setting ExecStart)"
             """;
     /** Installs a later version with the same scripts. It has no file that the running member could use: no jars, and an empty runtime. */
     private static final String UPGRADE = """
@@ -75,7 +95,7 @@ class DebianIT {
             assertThat(member.beside("cat /usr/share/doc/jangada/copyright"))
                     .contains("rocksdbjni", "OpenJDK", "== BSD-3-Clause ==");
 
-            assertThat(member.beside(UPGRADE)).endsWith("the next version\n");
+            upgradeUnderABackup(member, url, folder.resolve("backup.log"));
 
             member.hasTheKey(url);
             assertThat(member.await(url + "/console/main.js")).contains("import");
@@ -86,7 +106,24 @@ class DebianIT {
             member.stop();
             assertThat(member.log()).contains("\"name\":\"edited\"",
                     "kept: /var/lib/jangada jangada 700",
-                    "kept: /var/lib/jangada/member jangada");
+                    "kept: /var/lib/jangada/member jangada",
+                    "kept: /opt/my backups/chain-000001 jangada 700");
+        }
+    }
+
+    private static void upgradeUnderABackup(Member member, String url, Path log) throws Exception {
+        String metrics = Member.freeUrl();
+        List<String> command = member
+                .commandBeside("set -- " + url + " " + metrics + "\n" + BACKUP);
+        try (Member backup = new Member(command, Map.of(), log)) {
+            backup.awaitLog("saved a snapshot");
+            assertThat(backup.user()).isNotZero();
+
+            assertThat(member.beside(UPGRADE)).endsWith("the next version\n");
+
+            assertThat(backup.await(metrics + "/metrics"))
+                    .contains("jangada_backup_restorable_chain 1");
+            backup.stop();
         }
     }
 }

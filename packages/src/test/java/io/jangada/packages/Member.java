@@ -93,7 +93,12 @@ final class Member implements AutoCloseable {
 
     /** Runs {@code script} as root, with the files and the network that the member sees. It must succeed. */
     String beside(String script) throws IOException, InterruptedException {
-        return Programs.run("nsenter", "--target", Long.toString(process.pid()), "--mount", "--net",
+        return Programs.run(commandBeside(script).toArray(String[]::new));
+    }
+
+    /** The command that {@link #beside} runs. */
+    List<String> commandBeside(String script) {
+        return List.of("nsenter", "--target", Long.toString(process.pid()), "--mount", "--net",
                 "--root", "--wd", "env", "-i", "PATH=" + PATH, "bash", "-ec", script);
     }
 
