@@ -50,13 +50,47 @@ backup:
   # How many files of this release stay.
   keep: 24
 
-# Only "helm install" reads these.
-restore:
-  # The PersistentVolumeClaim with the backup. The cluster begins without keys if empty.
+# Runs "jangada backup run", if you set either claimName or s3Url.
+continuousBackup:
+  # A PersistentVolumeClaim of yours. The backup is in the directory with the release's name.
   claimName: ""
+  # s3://BUCKET/PREFIX
+  s3Url: ""
+  # More flags, such as --keep=30d and --snapshot-interval=12h.
+  flags: []
+  # Temporary files are on the node's disk. To reserve the space, request ephemeral-storage.
+  resources:
+    requests:
+      cpu: 100m
+      memory: 640Mi
+    limits:
+      memory: 640Mi
+
+# For continuousBackup.s3Url and restore.s3Url.
+s3:
+  # The URL of a store other than Amazon's.
+  endpoint: ""
+  region: ""
+  # A secret whose keys become variables: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  credentialsSecret: ""
+  # Or a service account of yours, to whose pods your platform gives credentials.
+  serviceAccountName: ""
+  # A secret with ca.crt, if a private CA has signed the store's certificate.
+  caSecret: ""
+
+# Only "helm install" reads these. Without claimName or s3Url, the cluster begins without keys.
+restore:
+  # The PersistentVolumeClaim with the backup.
+  claimName: ""
+  # Or the s3://BUCKET/PREFIX of a continuous backup.
+  s3Url: ""
+  # The moment of a continuous backup: a revision, a time such as "2026-03-01T13:05:30Z", or latest. If empty, the chart restores a file.
+  at: ""
+  # The continuous backup's directory in the claim. The release's name if empty.
+  directory: ""
   # The file's name. The newest backup of a release with this name if empty.
   file: ""
-  # More flags for "jangada snapshot restore", such as --bump-revision=1000000 and --mark-compacted.
+  # More flags for "jangada snapshot restore" or "jangada backup restore", such as --bump-revision=1000000 and --mark-compacted.
   flags: []
 
 # For the jobs that roll out and back up. A restore gets the resources of a member.

@@ -11,6 +11,7 @@ fi
 if [ ! -f "$file" ]; then
   echo "There is no backup ${file:-of $release}. Set restore.file to one of these:" >&2
   ls -q >&2
+  echo "For a continuous backup, set restore.at instead." >&2
   exit 1
 fi
 echo "Restoring $file"

@@ -78,3 +78,8 @@ resources:
   requests:
     storage: {{ toJson .Values.storage.size }}
 {{- end }}
+
+{{/* Not empty if the cluster begins, or began, with a backup. */}}
+{{- define "jangada.isRestored" -}}
+{{- if or (.Values.restore).claimName (.Values.restore).s3Url }}true{{ end }}
+{{- end }}

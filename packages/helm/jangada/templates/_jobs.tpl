@@ -9,14 +9,19 @@ app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 {{- if le (len .Release.Name) 45 }}{{ .Release.Name }}{{ else }}{{ trunc 37 .Release.Name }}{{ sha256sum .Release.Name | trunc 8 }}{{ end }}
 {{- end }}
 
-{{/* The container of a job that is a client of the cluster. It ends with the list of mounts. */}}
+{{/* The container of a client of the cluster. It ends with the list of mounts. The context may also have Hosts, Resources and S3. */}}
 {{- define "jangada.client" -}}
-{{- $scheme := empty .Values.tls.clientSecret | ternary "http" "https" -}}
+{{- $scheme := empty .Values.tls.clientSecret | ternary "http" "https" }}
+{{- $service := printf "%s.%s.svc.%s" .Release.Name .Release.Namespace .Values.clusterDomain }}
+{{- $endpoints := list }}
+{{- range .Hosts | default (list $service) }}
+{{- $endpoints = append $endpoints (printf "%s://%s:%v" $scheme . $.Values.ports.client) }}
+{{- end -}}
 {{ include "jangada.container" . }}
-resources: {{ toJson (.Values.jobResources | default .Values.resources) }}
+resources: {{ toJson (.Resources | default .Values.jobResources | default .Values.resources) }}
 env:
   - name: ETCDCTL_ENDPOINTS
-    value: {{ $scheme }}://{{ .Release.Name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:{{ .Values.ports.client }}
+    value: {{ join "," $endpoints }}
   {{- if .Values.tls.clientSecret }}
   - {name: ETCDCTL_CACERT, value: /etc/jangada/client/ca.crt}
   - {name: ETCDCTL_CERT, value: /etc/jangada/client/tls.crt}
@@ -30,6 +35,7 @@ env:
     valueFrom:
       secretKeyRef: {name: {{ quote . }}, key: password{{ if $.IsEarly }}, optional: true{{ end }}}
   {{- end }}
+  {{- with .S3 }}{{ include "jangada.s3Variables" . | indent 2 }}{{ end }}
 volumeMounts:
   - {name: tmp, mountPath: /tmp}
   {{- if .Values.tls.clientSecret }}

@@ -2,7 +2,7 @@
 Refuses what values.schema.json cannot see. Makes no object.
 
 With --reuse-values, Helm takes the defaults of the installed chart. So all templates must do without the values that an earlier chart
-lacks: minReadySeconds, auth, backup, restore, jobResources and runAsUser.
+lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResources and runAsUser.
 */}}
 {{- if or (gt (len .Release.Name) 52) (contains "." .Release.Name) }}
 {{- fail (printf "the release is called %q, but Kubernetes allows its StatefulSet at most 52 characters, and no dot" .Release.Name) }}
@@ -17,8 +17,31 @@ lacks: minReadySeconds, auth, backup, restore, jobResources and runAsUser.
 {{- if and (.Values.backup).schedule (not .Values.backup.claimName) }}
 {{- fail "backup.schedule needs backup.claimName" }}
 {{- end }}
-{{- if and (or (.Values.restore).file (.Values.restore).flags) (not .Values.restore.claimName) }}
+{{- range $name, $values := pick .Values.AsMap "continuousBackup" "restore" }}
+{{- if and $values.claimName $values.s3Url }}
+{{- fail (printf "set either %s.claimName or %s.s3Url, not both" $name $name) }}
+{{- end }}
+{{- end }}
+{{- with .Values.continuousBackup }}
+{{- if and .flags (not .claimName) (not .s3Url) }}
+{{- fail "continuousBackup.flags needs continuousBackup.claimName or continuousBackup.s3Url" }}
+{{- end }}
+{{- end }}
+{{- if and (.Values.s3 | default dict | values | compact) (not (.Values.continuousBackup).s3Url) (not (.Values.restore).s3Url) }}
+{{- fail "the values in s3 need continuousBackup.s3Url or restore.s3Url" }}
+{{- end }}
+{{- with .Values.restore }}
+{{- if and .at .file }}
+{{- fail "set either restore.at for a continuous backup, or restore.file for a snapshot, not both" }}
+{{- else if and (or .s3Url .directory) (not .at) }}
+{{- fail "restore.s3Url and restore.directory need restore.at: a time, a revision, or latest" }}
+{{- else if and .at (not .claimName) (not .s3Url) }}
+{{- fail "restore.at needs restore.claimName or restore.s3Url" }}
+{{- else if and .directory (not .claimName) }}
+{{- fail "restore.directory needs restore.claimName" }}
+{{- else if and (or .file .flags) (not .claimName) (not .s3Url) }}
 {{- fail "restore.file and restore.flags need restore.claimName" }}
+{{- end }}
 {{- end }}
 
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
@@ -32,8 +55,13 @@ lacks: minReadySeconds, auth, backup, restore, jobResources and runAsUser.
 {{- end }}
 {{- end }}
 
-{{- if and .Release.IsInstall (.Values.restore).claimName }}
-{{- if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace .Values.restore.claimName) }}
+{{- if and .Release.IsInstall (include "jangada.isRestored" .) }}
+{{- if .Values.restore.s3Url }}
+{{- /* Argo CD would restore in each sync. It has no access, so its lookup returns nothing, not even a list without items. */}}
+{{- if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "") }}
+{{- fail "a restore needs \"helm install\" with access to the cluster" }}
+{{- end }}
+{{- else if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace .Values.restore.claimName) }}
 {{- fail (printf "restore.claimName is %q, but Helm finds no such claim; a restore needs \"helm install\" with access to the cluster" .Values.restore.claimName) }}
 {{- end }}
 {{- range until (include "jangada.membersMax" . | int) }}

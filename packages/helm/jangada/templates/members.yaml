@@ -9,6 +9,6 @@ metadata:
     {{- include "jangada.labels" . | nindent 4 }}
 data:
   ETCD_INITIAL_CLUSTER: {{ include "jangada.initialCluster" . | quote }}
-  {{- if (.Values.restore).claimName }}
+  {{- if include "jangada.isRestored" . }}
   ETCD_INITIAL_CLUSTER_STATE: existing
   {{- end }}

@@ -1,4 +1,6 @@
-{{- if and .Release.IsInstall (.Values.restore).claimName }}
+{{- if and .Release.IsInstall (include "jangada.isRestored" .) }}
+{{- $restore := .Values.restore }}
+{{- $s3 := and $restore.s3Url .Values.s3 | default dict }}
 {{- $url := include "jangada.peerUrl" (list . 0) }}
 # The StatefulSet finds this claim by its name.
 apiVersion: v1
@@ -16,7 +18,8 @@ metadata:
 spec:
   {{- include "jangada.volume" . | nindent 2 }}
 ---
-# Restores a cluster of one member, and the rollout job adds the others. So only one node needs the volume with the backups.
+# Restores a cluster of one member, and the rollout job adds the others. So only one node needs the volume with the backups, and all
+# members get the same moment.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -37,34 +40,54 @@ spec:
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
+      {{- include "jangada.s3Account" $s3 | indent 6 }}
       {{- include "jangada.pod" . | nindent 6 }}
       containers:
         - name: restore
           {{- include "jangada.container" . | nindent 10 }}
+          {{- if $restore.at }}
+          command: [/usr/local/bin/jangada, backup, restore]
+          args:
+            - {{ $restore.s3Url | default (print "/backups/" ($restore.directory | default .Release.Name)) | quote }}
+            {{- /* Helm would print a large number from a file as 1e+06. */}}
+            - {{ kindIs "string" $restore.at | ternary $restore.at (int64 $restore.at) | printf "--at=%v" | quote }}
+          {{- else }}
+          workingDir: /backups
           command: [bash, -c, {{ .Files.Get "scripts/restore.bash" | quote }}, restore]
           args:
             - {{ quote .Release.Name }}
-            - {{ .Values.restore.file | default "" | quote }}
+            - {{ $restore.file | default "" | quote }}
+          {{- end }}
             - --name={{ .Release.Name }}-0
             - --data-dir=/var/lib/etcd/data
             - --initial-advertise-peer-urls={{ $url }}
             - --initial-cluster={{ .Release.Name }}-0={{ $url }}
             - --initial-cluster-token={{ .Release.Namespace }}.{{ .Release.Name }}
-            {{- range .Values.restore.flags }}
+            {{- range $restore.flags }}
             - {{ quote . }}
             {{- end }}
-          workingDir: /backups
+          {{- include "jangada.s3Secret" $s3 | indent 10 }}
+          {{- with include "jangada.s3Variables" $s3 }}
+          env:
+            {{- indent 12 . }}
+          {{- end }}
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/etcd}
+            {{- if $restore.claimName }}
             - {name: backups, mountPath: /backups, readOnly: true}
+            {{- end }}
+            {{- include "jangada.s3Mounts" $s3 | indent 12 }}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - name: data
           persistentVolumeClaim:
             claimName: data-{{ .Release.Name }}-0
+        {{- with $restore.claimName }}
         - name: backups
           persistentVolumeClaim:
-            claimName: {{ quote .Values.restore.claimName }}
+            claimName: {{ quote . }}
+        {{- end }}
+        {{- include "jangada.s3Volumes" $s3 | indent 8 }}
         - {name: tmp, emptyDir: {}}
 {{- end }}

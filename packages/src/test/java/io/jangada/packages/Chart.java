@@ -5,6 +5,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1CronJob;
+import io.kubernetes.client.openapi.models.V1Deployment;
 import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Role;
@@ -50,6 +51,7 @@ final class Chart {
                     V1RoleBinding.fromJson(json.toString());
                 case "batch/v1 Job" -> V1Job.fromJson(json.toString());
                 case "batch/v1 CronJob" -> V1CronJob.fromJson(json.toString());
+                case "apps/v1 Deployment" -> V1Deployment.fromJson(json.toString());
                 case "apps/v1 StatefulSet" -> V1StatefulSet.fromJson(json.toString());
                 case "policy/v1 PodDisruptionBudget" ->
                     V1PodDisruptionBudget.fromJson(json.toString());

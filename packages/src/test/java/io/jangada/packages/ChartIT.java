@@ -11,9 +11,12 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1CronJob;
+import io.kubernetes.client.openapi.models.V1Deployment;
 import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
+import io.kubernetes.client.openapi.models.V1Volume;
+import io.kubernetes.client.openapi.models.V1VolumeMount;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +74,32 @@ class ChartIT {
         assertThat(Programs.run(1, Chart.command("members=4"))).contains("members");
     }
 
+    @Test
+    void theContinuousBackupReachesAllMembersAndS3AndIsNoMember() throws Exception {
+        String yaml = Chart.yaml("tls.clientSecret=c", "continuousBackup.s3Url=s3://b/p",
+                "continuousBackup.flags={--keep=30d}", "s3.endpoint=https://store", "s3.region=r",
+                "s3.caSecret=ca", "s3.credentialsSecret=keys", "s3.serviceAccountName=account");
+        var template = requireNonNull(Chart.first(V1Deployment.class, yaml).getSpec())
+                .getTemplate();
+        var pod = requireNonNull(template.getSpec());
+        var container = pod.getContainers().getFirst();
+
+        assertThat(requireNonNull(template.getMetadata()).getLabels())
+                .containsEntry("app.kubernetes.io/name", "jangada-continuous-backup");
+        assertThat(container.getArgs()).containsExactly("s3://b/p",
+                "--metrics-address=0.0.0.0:2381", "--keep=30d");
+        assertThat(container.getEnv()).map(one -> one.getName() + "=" + one.getValue()).contains(
+                "ETCDCTL_ENDPOINTS=https://jangada-0.%1$s,https://jangada-1.%1$s,https://jangada-2.%1$s"
+                        .formatted("jangada-members.default.svc.cluster.local:2379"),
+                "JANGADA_S3_ENDPOINT=https://store", "JANGADA_S3_REGION=r",
+                "JANGADA_S3_CACERT=/etc/jangada/s3/ca.crt");
+        assertThat(container.getEnvFrom()).extracting("secretRef.name").containsExactly("keys");
+        assertThat(pod.getServiceAccountName()).isEqualTo("account");
+        assertThat(container.getVolumeMounts()).map(V1VolumeMount::getName).containsExactly("tmp",
+                "client", "s3");
+        assertThat(pod.getVolumes()).map(V1Volume::getName).containsExactly("tmp", "client", "s3");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             TLS: {clientSecret: mine}            | TLS
@@ -88,6 +117,17 @@ class ChartIT {
             backup: {schedule: "@daily"}         | needs backup.claimName
             restore: {file: x.db}                | need restore.claimName
             restore: {claimName: missing}        | no such claim
+            continuousBackup: {volume: b}                     | volume
+            continuousBackup: {s3Url: bucket/orders}          | s3Url
+            continuousBackup: {s3Url: "s3://b", claimName: b} | not both
+            continuousBackup: {flags: [--keep=1d]}            | needs continuousBackup.claimName
+            s3: {credentialsSecret: keys}                     | need continuousBackup.s3Url
+            restore: {at: 10m}                                | restore.at needs
+            restore: {at: 0, claimName: b}                    | minimum
+            restore: {at: 10m, file: x.db, claimName: b}      | not both
+            restore: {s3Url: "s3://b"}                        | need restore.at
+            restore: {s3Url: "s3://b", at: 5, directory: d}   | restore.directory needs
+            restore: {s3Url: "s3://b", at: 5}                 | with access to the cluster
             """)
     void aWrongValueIsRefusedByName(String values, String named, @TempDir Path folder)
             throws Exception {
@@ -101,7 +141,7 @@ class ChartIT {
         String yaml = Programs.run("helm", "template", "no", Built.file(".tgz").toString(),
                 "--namespace=007",
                 "--set-string=image.tag=1.10,storage.className=007,tls.clientSecret=007,tls.peerSecret=007",
-                "--set-string=auth.rootSecret=007,backup.claimName=007,backup.schedule=@daily");
+                "--set-string=auth.rootSecret=007,continuousBackup.claimName=007,backup.claimName=007,backup.schedule=@daily");
         assertThat(yaml).contains("\"jangada:1.10\"", "\"007\"", "\"no\"")
                 .doesNotContainPattern("[ \\[](007|no)[\\n,}\\]]");
         assertThat(Chart.yaml("image.tag=20261227")).contains("\"jangada:20261227\"");
@@ -111,11 +151,13 @@ class ChartIT {
     void theJobsOfTheLongestReleaseHaveNamesThatKubernetesAllows() throws Exception {
         String yaml = Programs.run("helm", "template", "x".repeat(52),
                 Built.file(".tgz").toString(),
-                "--set=backup.claimName=b,backup.schedule=@daily");
+                "--set=continuousBackup.claimName=c,backup.claimName=b,backup.schedule=@daily");
         assertThat(requireNonNull(Chart.first(V1Job.class, yaml).getMetadata()).getName())
                 .hasSizeLessThanOrEqualTo(63);
         assertThat(requireNonNull(Chart.first(V1CronJob.class, yaml).getMetadata()).getName())
                 .hasSizeLessThanOrEqualTo(52);
+        assertThat(requireNonNull(Chart.first(V1Deployment.class, yaml).getMetadata()).getName())
+                .as("also the name of a service").hasSizeLessThanOrEqualTo(63);
     }
 
     @Test
@@ -123,7 +165,8 @@ class ChartIT {
         String openShift = "--api-versions=security.openshift.io/v1";
         String chart = Built.file(".tgz").toString();
         assertThat(Programs.run("helm", "template", chart, openShift,
-                "--set=backup.claimName=b,backup.schedule=@daily")).contains("runAsNonRoot: true")
+                "--set=continuousBackup.claimName=c,backup.claimName=b,backup.schedule=@daily"))
+                .contains("runAsNonRoot: true")
                 .doesNotContain("runAsUser:", "runAsGroup:", "fsGroup:");
         assertThat(Programs.run("helm", "template", chart, openShift,
                 "--set-json=runAsUser=1000680000"))

@@ -30,6 +30,10 @@ record Container(Namespace namespace, JsonNode pod, String address) {
         return pod.at("/spec/containers/0");
     }
 
+    boolean isMember() {
+        return pod.at("/metadata/ownerReferences/0/kind").asText().equals("StatefulSet");
+    }
+
     /** The URL of the port with this name. */
     String url(String port) {
         return "http://" + address + ":" + named(spec().path("ports"), port).path("containerPort");

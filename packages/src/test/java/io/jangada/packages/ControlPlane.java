@@ -16,7 +16,7 @@ import java.util.UUID;
 
 /** The real API server and controller manager of Kubernetes, on loopback. The API server stores its data in a member. Thread-safe. */
 final class ControlPlane implements AutoCloseable {
-    private static final String CONTROLLERS = "statefulset,disruption,job,cronjob,garbagecollector,pvc-protection,serviceaccount";
+    private static final String CONTROLLERS = "statefulset,deployment,replicaset,disruption,job,cronjob,garbagecollector,pvc-protection,serviceaccount";
 
     private final Path folder;
     private final int port = FreePorts.reserve(1).getFirst();

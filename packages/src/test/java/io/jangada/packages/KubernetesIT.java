@@ -32,6 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(1200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KubernetesIT {
+    private static final String CONTINUOUS = " --set continuousBackup.claimName=backups";
+
     private ControlPlane plane;
 
     @BeforeAll
@@ -124,7 +126,7 @@ class KubernetesIT {
     }
 
     @Test
-    void aScheduledBackupIsRestoredWithTlsAndUsers(
+    void bothKindsOfBackupAreRestoredWithTlsAndUsers(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
         var namespace = Namespace.create(plane, "backups", folder);
         String secured = createSecrets(namespace);
@@ -139,9 +141,11 @@ class KubernetesIT {
         Files.writeString(folder.resolve("backup.yaml"),
                 "backup: {schedule: '* * * * *', claimName: backups, keep: 2}");
         try (var release = new Installation(namespace)) {
-            release.install(secured + " --set members=1");
+            release.install(secured + " --set members=1" + CONTINUOUS);
+            release.await("a first snapshot", () -> hasSnapshot(backups, "chain-000001"));
             client(namespace, release, "user add root:secret");
             client(namespace, release, "auth enable");
+            client(namespace, release, "put greeting earlier");
             client(namespace, release, "put greeting hello");
             release.upgrade("--values backup.yaml");
             // The controller makes up for a missed run at once, so the test need not wait for the full minute.
@@ -150,6 +154,9 @@ class KubernetesIT {
                             Map.of("lastScheduleTime", Instant.now().minusSeconds(60).toString())));
             release.await("a backup", () -> !Files.exists(oldest));
             assertThat(foreign).exists();
+            release.await("both writes in the continuous backup",
+                    () -> Programs.run(Built.JANGADA, "backup", "list",
+                            backups.resolve("jangada").toString()).contains(" to 3,"));
 
             namespace.run("helm uninstall jangada --wait");
             String restoring = secured
@@ -161,14 +168,51 @@ class KubernetesIT {
             assertThat(namespace.run(1,
                     release.installing("chart.tgz") + restoring + ",restore.file=missing.db"))
                     .contains("failed pre-install");
-            namespace.run("helm uninstall jangada --wait");
-            namespace.run(
-                    "kubectl delete pvc -l app.kubernetes.io/name=jangada,app.kubernetes.io/instance=jangada");
-            release.install(restoring);
+            uninstallWithVolumes(namespace);
+
+            release.install(restoring + ",members=1,restore.at=2");
+            assertThat(client(namespace, release, "get greeting -w fields")).contains("\"earlier\"",
+                    "\"Revision\" : 1002");
+            uninstallWithVolumes(namespace);
+
+            release.install(restoring + CONTINUOUS);
             release.awaitMembers(3, "v1");
             assertThat(client(namespace, release, "get greeting -w fields")).contains("\"hello\"",
-                    "\"Revision\" : 1002");
+                    "\"Revision\" : 1003");
+            release.await("a chain of the restored cluster",
+                    () -> hasSnapshot(backups, "chain-000002"));
         }
+    }
+
+    private static boolean hasSnapshot(Path volume, String chain) {
+        String[] files = volume.resolve("jangada").resolve(chain).toFile().list();
+        return files != null && Stream.of(files).anyMatch(name -> name.endsWith(".manifest.gz"));
+    }
+
+    private static void uninstallWithVolumes(Namespace namespace) throws Exception {
+        namespace.run("helm uninstall jangada --wait");
+        namespace.run(
+                "kubectl delete pvc -l app.kubernetes.io/name=jangada,app.kubernetes.io/instance=jangada");
+    }
+
+    @Test
+    void kubernetesAcceptsTheObjectsForS3(@TempDir Path folder) throws Exception {
+        var namespace = Namespace.create(plane, "s3", folder);
+        Files.copy(Built.file(".tgz"), folder.resolve("chart.tgz"));
+        Files.writeString(folder.resolve("s3.yaml"), """
+                continuousBackup: {s3Url: "s3://b/new"}
+                restore: {s3Url: "s3://b/old", at: 12345678}
+                s3: {region: r, credentialsSecret: keys, caSecret: ca, serviceAccountName: account}
+                """);
+
+        String yaml = namespace
+                .run("helm template jangada chart.tgz --dry-run=server --values s3.yaml");
+
+        Files.writeString(folder.resolve("objects.yaml"), yaml);
+        namespace.run("kubectl create --dry-run=server -f objects.yaml");
+        assertThat(yaml).contains("ETCD_INITIAL_CLUSTER_STATE: existing\n").containsSubsequence(
+                "name: jangada-restore", "\"account\"", "s3://b/old", "--at=12345678", "\"keys\"",
+                "JANGADA_S3_REGION", "\"ca\"");
     }
 
     /** Returns the flag that gives the secrets to the chart. */
@@ -188,7 +232,7 @@ class KubernetesIT {
             throws Exception {
         Stream<String> program = Stream.of("env", "-C", namespace.folder().toString(),
                 "JANGADA_JAVA_OPTS=" + namespace.javaOptions(),
-                Built.CLI.resolve("dist/bin/jangada").toString(),
+                Built.JANGADA,
                 "--endpoints=https://jangada." + namespace.domain() + ":" + release.clientPort(),
                 "--cacert=ca.crt", "--cert=tls.crt", "--key=tls.key", "--user=root:secret",
                 "--command-timeout=2m");

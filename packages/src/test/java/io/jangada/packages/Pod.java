@@ -83,7 +83,7 @@ final class Pod {
         }
         failedProbeCount = probe.join() ? 0 : failedProbeCount + 1;
         becomeReady(failedProbeCount < (isReady ? settings.path("failureThreshold").asInt() : 1));
-        hasVoted |= isReady;
+        hasVoted |= isReady && container.isMember();
         probedAt = Instant.now();
         probe = Http.probe(
                 container.url(settings.at("/httpGet/port").asText())

@@ -1,0 +1,42 @@
+{{/* The parts of a pod that reaches S3. Each takes the value s3. */}}
+
+{{- define "jangada.s3Account" }}
+{{- with .serviceAccountName }}
+serviceAccountName: {{ quote . }}
+{{- end }}
+{{- end }}
+
+{{- define "jangada.s3Secret" }}
+{{- with .credentialsSecret }}
+envFrom:
+  - secretRef: {name: {{ quote . }}}
+{{- end }}
+{{- end }}
+
+{{/* Unlike flags, variables also reach the commands of "kubectl exec". */}}
+{{- define "jangada.s3Variables" }}
+{{- with .endpoint }}
+- {name: JANGADA_S3_ENDPOINT, value: {{ quote . }}}
+{{- end }}
+{{- with .region }}
+- {name: JANGADA_S3_REGION, value: {{ quote . }}}
+{{- end }}
+{{- if .caSecret }}
+- {name: JANGADA_S3_CACERT, value: /etc/jangada/s3/ca.crt}
+{{- end }}
+{{- end }}
+
+{{- define "jangada.s3Mounts" }}
+{{- if .caSecret }}
+- {name: s3, mountPath: /etc/jangada/s3}
+{{- end }}
+{{- end }}
+
+{{- define "jangada.s3Volumes" }}
+{{- with .caSecret }}
+- name: s3
+  secret:
+    secretName: {{ quote . }}
+    items: [{key: ca.crt, path: ca.crt}]
+{{- end }}
+{{- end }}
