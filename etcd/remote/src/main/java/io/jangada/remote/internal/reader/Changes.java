@@ -8,6 +8,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
+import io.jangada.api.etcd.WatchProgressRequest;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.api.mvcc.Event;
@@ -29,7 +30,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The revisions of a cluster, without a gap: a watch of all keys.
+ * The revisions of a cluster, without a gap: a watch of all keys. Or only the {@linkplain #deletions deletions} in a range.
  *
  * <p>The watch never falls behind; events that must wait go to a file. For each 1,000 revisions that etcd sends to a late watch, it reads
  * all later ones and holds up its writes (etcd: syncWatchers). Thread-safe: one lock; gRPC's threads add, and one thread reads.
@@ -55,6 +56,9 @@ public final class Changes
     private @Nullable RuntimeException failure;
     /** Completes after the last callback, which still needs the connection. */
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    /** Whether the watch leaves out revisions on purpose. */
+    private boolean isFiltered;
+    private boolean isCreated;
     private long memoryBytes;
     /* This object has the revisions after the first of these, up to the second. */
     private long dropped;
@@ -96,13 +100,34 @@ public final class Changes
     /** The same, with {@code clock} for the times of arrival. */
     public static Changes watch(Side side, long revision, Path tempDir, InstantSource clock) {
         Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX, clock);
-        WatchGrpc.newStub(side.channel()).withMaxInboundMessageSize(MESSAGE_BYTES_MAX)
-                .watch(changes)
-                .onNext(WatchRequest.newBuilder().setCreateRequest(
-                        WatchCreateRequest.newBuilder().setKey(Side.ZERO).setRangeEnd(Side.ZERO)
-                                .setStartRevision(revision + 1))
-                        .build());
+        changes.start(side, WatchCreateRequest.newBuilder().setKey(Side.ZERO).setRangeEnd(Side.ZERO)
+                .setStartRevision(revision + 1));
         return changes;
+    }
+
+    /** Watches only the deletions in {@code range} that follow {@code revision}. */
+    public static Changes deletions(Side side, Range range, long revision, Path tempDir) {
+        Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX,
+                InstantSource.system());
+        changes.isFiltered = true;
+        changes.start(side,
+                WatchCreateRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end())
+                        .addFilters(WatchCreateRequest.FilterType.NOPUT)
+                        .setStartRevision(revision + 1));
+        return changes;
+    }
+
+    private void start(Side at, WatchCreateRequest.Builder request) {
+        WatchGrpc.newStub(at.channel()).withMaxInboundMessageSize(MESSAGE_BYTES_MAX).watch(this)
+                .onNext(WatchRequest.newBuilder().setCreateRequest(request).build());
+    }
+
+    /** Lets {@link #received} pass the revisions without deletions. A member ignores the request while the watch is behind. */
+    public synchronized void requestProgress() {
+        if (call != null && isCreated && failure == null) {
+            call.onNext(WatchRequest.newBuilder()
+                    .setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+        }
     }
 
     /** Whether {@code event} is a put, and not a deletion. */
@@ -185,23 +210,27 @@ public final class Changes
         } else if (response.getCanceled()) {
             end(Calls.failure(Status.ABORTED,
                     "the " + side + " has ended the watch: " + response.getCancelReason()));
-        } else if (!Arrays.equals(numbers,
+        } else if (response.getCreated() && numbers.length == 0) {
+            isCreated = true;
+        } else if (!isFiltered && !Arrays.equals(numbers,
                 LongStream.rangeClosed(received + 1, received + numbers.length).toArray())) {
             end(new NeedsSnapshot(
                     "the watch of the " + side + " has a gap after revision " + received));
         } else if (failure == null) {
-            add(new Spool.Arrival(response, clock.millis()), numbers.length);
+            long withoutEvents = isFiltered ? response.getHeader().getRevision() : received;
+            add(new Spool.Arrival(response, clock.millis()),
+                    LongStream.of(numbers).max().orElse(withoutEvents));
         }
     }
 
-    private void add(Spool.Arrival arrival, int revisionCount) {
+    private void add(Spool.Arrival arrival, long reached) {
         try {
             if (spool.isEmpty() && memoryBytes < MEMORY_BYTES_MAX) {
                 keep(arrival);
             } else {
                 spool.add(arrival);
             }
-            received += revisionCount;
+            received = reached;
             notifyAll();
         } catch (IOException failed) {
             end(Calls.notYet(

@@ -18,7 +18,7 @@ record Login(String endpoint, OneConnection connection, Channel channel, StatusR
     /**
      * Empty if the member does not answer.
      *
-     * @param side "source" or "target"
+     * @param side "source", "target" or "cluster"
      */
     static Optional<Login> at(String side, EtcdClient client, String endpoint,
             OneConnection connection, long nanos) {
@@ -38,7 +38,7 @@ record Login(String endpoint, OneConnection connection, Channel channel, StatusR
             throw failed.getStatus().asRuntimeException(trailers);
         } catch (CommandFailure refused) {
             throw CommandFailure.badConnection("at the " + place + ": " + refused.text()
-                    + (side.equals("source")
+                    + (!side.equals("target")
                             ? ""
                             : ". Give --dest-user while the target has another password than the source."
                                     + " Leave it out once follow has copied the users"));

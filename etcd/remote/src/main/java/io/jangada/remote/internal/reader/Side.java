@@ -63,6 +63,8 @@ public final class Side {
 
     private boolean isJangada;
     private long knownCompactRevision = 1;
+    private ByteString probeKey = ZERO;
+    private boolean needsRoot = true;
 
     public Side(String name, EtcdClient client, LongSupplier nanos) {
         this.name = name;
@@ -115,7 +117,11 @@ public final class Side {
                 .orElseThrow(() -> failures.isEmpty() ? silence() : failures.getLast());
         runs = Set.of();
         knownCompactRevision = 1;
-        isJangada = Calls.unless(Status.Code.UNIMPLEMENTED, this::standby).isPresent();
+        isJangada = Calls.unless(Status.Code.UNIMPLEMENTED,
+                () -> needsRoot
+                        ? standby()
+                        : Calls.unless(Status.Code.PERMISSION_DENIED, this::standby))
+                .isPresent();
     }
 
     private void requireOneCluster(List<Login> found) {
@@ -307,9 +313,15 @@ public final class Side {
         return KVGrpc.newBlockingStub(channel()).range(request.build());
     }
 
+    /** Lets this object connect and find revisions for any user who may read {@code key}. */
+    public void workWithoutRoot(ByteString key) {
+        probeKey = key;
+        needsRoot = false;
+    }
+
     /** The current revision. This read is linearizable, so the member's other answers are at least as new afterwards. */
     public long revision() {
-        return range(RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true)).getHeader()
+        return range(RangeRequest.newBuilder().setKey(probeKey).setCountOnly(true)).getHeader()
                 .getRevision();
     }
 
@@ -318,7 +330,8 @@ public final class Side {
         long high = revision();
         long low = Math.min(knownCompactRevision, high);
         for (long probe = low; low < high; probe = low + (high - low) / 2) {
-            RangeRequest.Builder read = RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true)
+            RangeRequest.Builder read = RangeRequest.newBuilder().setKey(probeKey)
+                    .setCountOnly(true)
                     .setSerializable(true).setRevision(probe);
             if (Calls.unless(Status.Code.OUT_OF_RANGE, () -> range(read)).isPresent()) {
                 high = probe;
