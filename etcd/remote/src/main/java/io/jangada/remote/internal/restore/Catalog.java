@@ -83,7 +83,8 @@ public final class Catalog {
         }
     }
 
-    private Chain chainOf(Moment moment) throws IOException {
+    /** The chain that {@link #fetch} would read. It refuses the same moments. */
+    public Chain chainOf(Moment moment) throws IOException {
         List<Coverage> all = coverages();
         List<Coverage> found = all.stream().filter(one -> one.claims(moment, all.getLast()))
                 .toList();

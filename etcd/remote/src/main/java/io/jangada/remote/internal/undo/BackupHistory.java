@@ -1,0 +1,190 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.undo;
+
+import io.jangada.api.internal.BackupRevision;
+import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.chain.DamagedFileException;
+import io.jangada.remote.internal.chain.FileName;
+import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.restore.Catalog;
+import io.jangada.remote.internal.restore.Coverage;
+import io.jangada.remote.internal.restore.Moment;
+import io.jangada.remote.internal.restore.Moments;
+import io.jangada.remote.internal.restore.PastState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/**
+ * The past of a range in a backup.
+ *
+ * <p>Clusters with the same flags have the same ID, and a restore may change the ID. So only a member that has run since a chain's end
+ * proves that the chain is this cluster's past. The user must name any other chain.
+ */
+final class BackupHistory {
+    private final LiveKeys cluster;
+    private final ChainFiles files;
+    private final Moments moments;
+    private final Catalog catalog;
+    private final List<Coverage> coverages;
+    private final boolean isNamed;
+
+    /** Lists the backup. {@code chain} is 0 unless the user has named one. */
+    BackupHistory(LiveKeys cluster, ChainFiles files, Moments moments, long chain)
+            throws IOException {
+        this.cluster = cluster;
+        this.files = files;
+        this.moments = moments;
+        catalog = Catalog.of(files, moments, chain);
+        coverages = catalog.coverages();
+        isNamed = chain != 0;
+        if (!isNamed && coverages.stream().noneMatch(one -> one.cluster() == cluster.clusterId())) {
+            throw CommandFailure.error(files.destination() + " has no chain of this cluster, "
+                    + GoText.id(cluster.clusterId())
+                    + ". If it is the right backup, as after a restore, choose a chain with --chain:",
+                    coverages.stream().flatMap(one -> catalog.describe(one).stream()).toList());
+        }
+    }
+
+    /** Whether {@code moment} is a revision of this cluster that the backup has not stored yet. */
+    boolean endsBefore(Moment moment) {
+        return moment instanceof Moment.AtRevision(long revision)
+                && coverages.stream().flatMap(one -> one.headers().stream())
+                        .allMatch(header -> header.getRevision() < revision)
+                && doubt(coverages.getLast()).isEmpty();
+    }
+
+    /** Adds the keys at {@code moment} to {@code keys}. */
+    Origin read(Moment moment, KeyFile keys, Path tempDir) throws IOException {
+        Chain chain = catalog.chainOf(moment);
+        Coverage coverage = coverages.stream().filter(one -> one.chain().number() == chain.number())
+                .findFirst().orElseThrow();
+        Optional<String> doubt = doubt(coverage);
+        if (doubt.isPresent() && !isNamed) {
+            throw CommandFailure.error(
+                    doubt.get() + ". If it is the right one, add --chain " + chain.number() + ":",
+                    catalog.describe(coverage));
+        }
+        doubt.ifPresent(this::warn);
+        try (PastState state = catalog.fetch(moment, tempDir)) {
+            state.forEachKey(key -> {
+                if (cluster.range().contains(key.getKey())) {
+                    keys.add(key);
+                }
+            });
+            return new Origin(state.revision(), "chain " + chain.number() + " of the backup"
+                    + (state.timeMillis() == 0
+                            ? ""
+                            : ", as of " + moments.text(state.timeMillis())),
+                    isDeletion(chain, state.revision()));
+        }
+    }
+
+    private Optional<String> doubt(Coverage coverage) {
+        String chain = "chain " + coverage.chain().number();
+        if (coverage.cluster() != cluster.clusterId()) {
+            return Optional.of(chain + " is of cluster " + GoText.id(coverage.cluster())
+                    + ", and this is cluster " + GoText.id(cluster.clusterId()));
+        }
+        List<Long> runs = coverage.headers().stream()
+                .flatMap(header -> header.getRunsList().stream()).toList();
+        return cluster.call(side -> side.hasRunSince(runs))
+                ? Optional.empty()
+                : Optional.of(chain
+                        + " may have another history: no member shows this user that it has run since the chain's end");
+    }
+
+    /* A binary search for the first segment that reaches the revision. */
+    private boolean isDeletion(Chain chain, long revision) throws IOException {
+        List<Long> numbers = List.copyOf(chain.numbers(FileName.Kind.SEGMENT));
+        List<BackupRevision> candidates = List.of();
+        while (!numbers.isEmpty()) {
+            int middle = numbers.size() / 2;
+            Optional<Segment> segment = segment(chain, numbers.get(middle));
+            if (segment.isPresent() && segment.get().header().getRevision() >= revision) {
+                candidates = segment.get().content().getRevisionsList();
+                numbers = numbers.subList(0, middle);
+            } else {
+                numbers = numbers.subList(middle + 1, numbers.size());
+            }
+        }
+        return candidates.stream()
+                .anyMatch(one -> one.getNumber() == revision && deletion(one).isPresent());
+    }
+
+    /** Adds the deletions that the backup can undo, the newest first, until the list is full. */
+    void addDeletions(DeletionList list) throws IOException {
+        for (Coverage coverage : coverages.reversed()) {
+            if (list.isFull()) {
+                return;
+            }
+            Optional<String> doubt = doubt(coverage);
+            String chainFlag = " --chain " + coverage.chain().number();
+            if (isNamed || coverage.cluster() == cluster.clusterId()) {
+                doubt.ifPresent(this::warn);
+                boolean needsChain = isNamed || doubt.isPresent() || coverages.size() > 1;
+                search(coverage, "--backup " + shellWord(files.destination().toString())
+                        + (needsChain ? chainFlag : ""), list);
+            } else {
+                warn(doubt.orElseThrow() + ". List its deletions with" + chainFlag);
+            }
+        }
+    }
+
+    private void search(Coverage coverage, String flags, DeletionList list) throws IOException {
+        coverage.chain().problems().forEach(this::warn);
+        LongConsumer meter = files.progress().meter("searching chain " + coverage.chain().number());
+        Iterator<Long> numbers = coverage.chain().numbers(FileName.Kind.SEGMENT)
+                .descendingIterator();
+        while (numbers.hasNext() && !list.isFull()) {
+            segment(coverage.chain(), numbers.next()).ifPresent(segment -> {
+                meter.accept(segment.packed().size());
+                list.descendTo(segment.header().getRevision());
+                for (BackupRevision revision : segment.content().getRevisionsList().reversed()) {
+                    deletion(revision).filter(found -> restores(coverage, found.revision() - 1))
+                            .ifPresent(found -> list.add(found, time(revision), flags));
+                }
+            });
+        }
+    }
+
+    private static boolean restores(Coverage coverage, long revision) {
+        return coverage.spans().stream().anyMatch(
+                span -> span.historyRevision() <= revision && revision <= span.end().getRevision());
+    }
+
+    private String time(BackupRevision revision) {
+        return (revision.getEarliestMillis() == 0
+                ? "at "
+                : "between " + moments.text(revision.getEarliestMillis()) + " and ")
+                + moments.text(revision.getTimeMillis());
+    }
+
+    private Optional<Deletion> deletion(BackupRevision revision) {
+        return Deletion.of(revision.getNumber(), revision.getEventsList(), cluster.range());
+    }
+
+    private Optional<Segment> segment(Chain chain, long number) throws IOException {
+        try {
+            return Optional
+                    .of(files.segment(new FileName(chain.number(), number, FileName.Kind.SEGMENT)));
+        } catch (DamagedFileException damaged) {
+            warn(String.valueOf(damaged.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private static String shellWord(String text) {
+        return text.matches("[\\w/:.-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    private void warn(String text) {
+        files.progress().say("warning: " + text);
+    }
+}

@@ -1,0 +1,143 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.undo;
+
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Changes;
+import io.jangada.remote.internal.reader.NeedsSnapshot;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.reader.Side;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
+
+/** The past of a range, as far as the cluster has not compacted it. */
+final class ClusterHistory {
+    private static final int PAGE_BYTES = 4 << 20;
+    private static final int PAGE_KEYS_MAX = 2_000;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+    /** Before 3.4.31 and 3.5.13, etcd may answer a progress request ahead of the events, or never. */
+    private static final Pattern WITHOUT_PROGRESS = Pattern
+            .compile("3\\.([0-3]\\..*|4\\.([12]?\\d|30)|5\\.(\\d|1[0-2]))");
+
+    private final LiveKeys cluster;
+    private final Path tempDir;
+    private final Progress progress;
+    private int pageKeys = 16;
+
+    ClusterHistory(LiveKeys cluster, Path tempDir, Progress progress) {
+        this.cluster = cluster;
+        this.tempDir = tempDir;
+        this.progress = progress;
+    }
+
+    /** Adds the keys at {@code revision} to {@code keys}. Empty if the cluster lacks that revision, or compacts it meanwhile. */
+    Optional<Origin> read(long revision, KeyFile keys) {
+        LongConsumer meter = progress.meter("reading revision " + revision);
+        RangeRequest.Builder request = RangeRequest.newBuilder().setKey(cluster.range().key())
+                .setRangeEnd(cluster.range().end()).setRevision(revision);
+        for (Optional<RangeResponse> page = page(request); page.isPresent(); page = page(request)) {
+            page.get().getKvsList().forEach(keys::add);
+            meter.accept(page.get().getSerializedSize());
+            if (!page.get().getMore()) {
+                return Optional.of(new Origin(revision, "the cluster's history",
+                        revision > 1 && cluster.count(revision - 1).orElse(0L) > keys.count()));
+            }
+            request.setKey(page.get().getKvsList().getLast().getKey().concat(Side.ZERO));
+        }
+        return Optional.empty();
+    }
+
+    /* The API limits a page only by its keys. So their number follows the size of the last page, and falls after a failure. */
+    private Optional<RangeResponse> page(RangeRequest.Builder request) {
+        return cluster.call(side -> Calls.unless(Status.Code.OUT_OF_RANGE, () -> {
+            while (true) {
+                try {
+                    RangeResponse page = LiveKeys.kv(side)
+                            .range(request.setLimit(pageKeys).build());
+                    pageKeys = Math.clamp((long) pageKeys * PAGE_BYTES / page.getSerializedSize(),
+                            1, Math.min(2 * pageKeys, PAGE_KEYS_MAX));
+                    return page;
+                } catch (StatusRuntimeException failed) {
+                    pageKeys = Math.max(1, pageKeys / 8);
+                    if (!Calls.isTooLarge(failed) || request.getLimit() == 1) {
+                        throw failed;
+                    }
+                }
+            }
+        }));
+    }
+
+    /** The last deletions that the history can undo, the newest first. {@code notes} gets the limits of the search. */
+    List<Deletion> deletions(int countMax, Consumer<String> notes) {
+        return cluster.call(side -> {
+            long compacted = side.compactRevision();
+            long last = side.revision();
+            long after = side.isJangada() ? compacted : Math.max(compacted, last - Changes.LAG_MAX);
+            Deque<Deletion> found = new ArrayDeque<>();
+            try {
+                watch(side, after, last, deletion -> {
+                    found.addFirst(deletion);
+                    if (found.size() > countMax) {
+                        found.removeLast();
+                    }
+                });
+            } catch (NeedsSnapshot ended) {
+                if (side.compactRevision() > after) {
+                    throw ended; // The retry begins after the compaction.
+                }
+                notes.accept("The list is incomplete: " + Calls.text(ended) + ".");
+            }
+            if (after > 1) {
+                notes.accept("The cluster lists the deletions after revision " + after
+                        + ". Only a backup lists older ones.");
+            }
+            if (!tellsProgress(side)) {
+                notes.accept(side.product() + " cannot confirm that the list is complete.");
+            }
+            return List.copyOf(found);
+        });
+    }
+
+    private void watch(Side side, long after, long last, Consumer<Deletion> found) {
+        // etcd sends a late watch 1,000 revisions every 100 ms (etcd: syncWatchersLoop). This allows twice as long.
+        Duration silenceMax = SILENCE_MAX.plusMillis((last - after) / 5);
+        try (Changes changes = Changes.deletions(side, cluster.range(), after, tempDir)) {
+            Deadline silence = Calls.deadline(silenceMax);
+            for (long seen = after; seen < last;) {
+                if (tellsProgress(side)) {
+                    changes.requestProgress();
+                }
+                long received = changes.received();
+                List<Changes.Revision> next = changes.after(seen, Integer.MAX_VALUE,
+                        Calls.deadline(PROGRESS_INTERVAL));
+                next.forEach(one -> Deletion.of(one.number(), one.events(), cluster.range())
+                        .ifPresent(found));
+                seen = next.isEmpty() ? received : next.getLast().number();
+                if (!next.isEmpty()) {
+                    silence = Calls.deadline(silenceMax);
+                } else if (silence.isExpired()) {
+                    if (!tellsProgress(side)) {
+                        return;
+                    }
+                    progress.sometimes(() -> "searching the history after revision " + received);
+                }
+            }
+        }
+    }
+
+    private static boolean tellsProgress(Side side) {
+        return !WITHOUT_PROGRESS.matcher(side.status().getVersion()).matches();
+    }
+}

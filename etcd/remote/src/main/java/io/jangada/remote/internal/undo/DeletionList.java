@@ -1,0 +1,60 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.undo;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Prints deletions, the newest first. It merges those of the cluster with those that a backup adds. A large backup takes long to search,
+ * so each line appears as soon as it is known.
+ */
+final class DeletionList {
+    private final Deque<Deletion> ofCluster;
+    private final int countMax;
+    private final Consumer<String> out;
+    private int count;
+
+    DeletionList(List<Deletion> newestFirst, int countMax, Consumer<String> out) {
+        ofCluster = new ArrayDeque<>(newestFirst);
+        this.countMax = countMax;
+        this.out = out;
+    }
+
+    boolean isFull() {
+        return count == countMax;
+    }
+
+    /** Prints the cluster's deletions after {@code revision}, for which the backup has no time. */
+    void descendTo(long revision) {
+        while (!ofCluster.isEmpty() && ofCluster.getFirst().revision() > revision) {
+            print(ofCluster.remove(), "", "");
+        }
+    }
+
+    /** Adds a deletion of the backup. If the cluster has it too, an undo needs neither the backup nor its {@code flags}. */
+    void add(Deletion deletion, String time, String flags) {
+        descendTo(deletion.revision());
+        print(deletion, " " + time, ofCluster.remove(deletion) ? "" : " " + flags);
+    }
+
+    void finish() {
+        descendTo(0);
+        if (count == 0) {
+            out.accept("found no deletion");
+        } else if (isFull()) {
+            out.accept("For older deletions, list more than " + countMax + " with --limit.");
+        }
+    }
+
+    private void print(Deletion deletion, String time, String flags) {
+        if (!isFull()) {
+            count++;
+            out.accept("revision " + deletion.revision() + " deleted "
+                    + Tally.keys(deletion.count()) + time + ": " + deletion.samples());
+            out.accept(
+                    "  undo it and all later ones with: --at " + (deletion.revision() - 1) + flags);
+        }
+    }
+}

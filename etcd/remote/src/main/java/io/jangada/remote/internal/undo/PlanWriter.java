@@ -1,0 +1,78 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.undo;
+
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.mvcc.KeyValue;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.undo.Tally.Fate;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+
+/** Writes a confirmed plan. It leaves out each key that is no longer as the plan has seen it. */
+final class PlanWriter {
+    private final LiveKeys cluster;
+    private final Quota quota;
+    private final Tally tally;
+    private final Batches batches;
+    private long writtenCount;
+    private long writtenBytes;
+
+    PlanWriter(LiveKeys cluster, Quota quota, Tally tally) {
+        this.cluster = cluster;
+        this.quota = quota;
+        this.tally = tally;
+        batches = new Batches(this::put, tally::addRefused);
+    }
+
+    /** Returns the number of keys that are back. */
+    long write(KeyFile plan, Progress progress) {
+        try {
+            batches.sendAll(plan, progress.meter("writing " + GoText.size(plan.bytes())));
+            return writtenCount;
+        } catch (StatusRuntimeException | Refused | CommandFailure failed) {
+            throw CommandFailure.error(
+                    failed instanceof StatusRuntimeException call
+                            ? Calls.text(call)
+                            : String.valueOf(failed.getMessage()),
+                    List.of("At least " + writtenCount + " of " + Tally.keys(plan.count())
+                            + " are back. To continue, repeat the command with the plan's revision as --at."));
+        }
+    }
+
+    private void put(List<KeyValue> batch) {
+        quota.requireForBatch(batch, writtenBytes);
+        if (cluster.putIfUnchanged(batch)) {
+            writtenCount += batch.size();
+            writtenBytes += Batches.bytes(batch);
+        } else {
+            batches.sendInHalves(stillAsPlanned(batch));
+        }
+    }
+
+    /* A key that has failed alone gets no more tries: another client may create and delete it for ever. */
+    private List<KeyValue> stillAsPlanned(List<KeyValue> batch) {
+        Iterator<KeyValue> current = cluster.current(batch).iterator();
+        Set<Long> leases = cluster.leases(batch);
+        List<KeyValue> rest = new ArrayList<>();
+        for (KeyValue planned : batch) {
+            KeyValue now = current.next();
+            switch (Verdict.of(planned, now, leases)) {
+                case UNTOUCHED, BACK -> writtenCount++;
+                case LEASE_ENDED -> tally.add(Fate.LEASE_ENDED, planned);
+                case DELETED, CHANGED -> {
+                    if (now.getModRevision() == planned.getModRevision() && batch.size() > 1) {
+                        rest.add(planned);
+                    } else {
+                        tally.add(Fate.CONFLICT, planned);
+                    }
+                }
+            }
+        }
+        return rest;
+    }
+}
