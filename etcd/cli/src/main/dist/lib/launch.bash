@@ -40,9 +40,11 @@ elif [[ $command == -* && " $* " == *" migrate "* ]]; then
   command=migrate
 elif [[ $command == -* && " $* " == *" backup "* ]]; then
   command=backup
+elif [[ $command == -* && " $* " == *" undo "* ]]; then
+  command=undo
 fi
 case "$command" in
-  server | snapshot | etcdutl | train | bench | migrate | backup)
+  server | snapshot | etcdutl | train | bench | migrate | backup | undo)
     recorded=server
     options+=("${server_options[@]}")
     size_for_server

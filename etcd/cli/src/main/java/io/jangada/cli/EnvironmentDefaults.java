@@ -2,6 +2,8 @@
 package io.jangada.cli;
 
 import io.jangada.cli.client.FlagVariables;
+import io.jangada.cli.internal.undo.UndoCommand;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +13,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The value of a flag that is not on the command line. It comes from JANGADA_NAME, then from ETCD_NAME as in etcd, then from the flag's
- * default. etcdctl's global flags use ETCDCTL_NAME instead, and the flags of its single commands have no variables.
+ * default. etcdctl's global flags use ETCDCTL_NAME instead, and the flags of its single commands have no variables. Nor have the
+ * flags that decide what {@code undo} writes.
  */
 final class EnvironmentDefaults implements IDefaultValueProvider {
     private final Map<String, String> environment;
@@ -36,6 +39,8 @@ final class EnvironmentDefaults implements IDefaultValueProvider {
         if (Etcdctl.isGlobal(option)) {
             return FlagVariables.GLOBAL_PREFIXES;
         }
-        return Etcdctl.has(option.command()) ? List.of() : List.of("JANGADA_", "ETCD_");
+        boolean isOfUndo = option.userObject() instanceof Field field
+                && field.getDeclaringClass() == UndoCommand.class;
+        return isOfUndo || Etcdctl.has(option.command()) ? List.of() : List.of("JANGADA_", "ETCD_");
     }
 }

@@ -15,6 +15,8 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 final class GlobalFlags {
     private static final CommandSpec FLAGS = CommandSpec.forAnnotatedObject(new ClientOptions());
+    /** These commands leave a shared abbreviation to an older command, because scripts may use it. */
+    private static final List<String> NEWER = List.of("backup", "du", "undo");
 
     private GlobalFlags() {}
 
@@ -66,6 +68,10 @@ final class GlobalFlags {
         List<CommandLine> begun = group.getSubcommands().values().stream().distinct()
                 .filter(command -> !command.getCommandSpec().usageMessage().hidden())
                 .filter(command -> command.getCommandName().startsWith(word)).toList();
+        if (begun.size() > 1) {
+            begun = begun.stream().filter(command -> !NEWER.contains(command.getCommandName()))
+                    .toList();
+        }
         return begun.size() == 1 ? begun.getFirst() : null;
     }
 

@@ -34,6 +34,7 @@ import io.jangada.cli.internal.backup.BackupCommand;
 import io.jangada.cli.internal.groups.GroupsCommand;
 import io.jangada.cli.internal.rollout.RolloutCommand;
 import io.jangada.cli.internal.space.DuCommand;
+import io.jangada.cli.internal.undo.UndoCommand;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +63,7 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
             DefragCommand.class, HashKvCommand.class, MigrateCommand.class);
     /** Commands for clusters that etcd does not have. */
     private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class,
-            TopCommand.class, DuCommand.class,
+            TopCommand.class, DuCommand.class, UndoCommand.class,
             BenchCommand.class, BackToEtcdCommand.class, RolloutCommand.class, GroupsCommand.class,
             BackupCommand.class);
     private static final List<Class<?>> SERVERS = List.of(ServerCommand.class,

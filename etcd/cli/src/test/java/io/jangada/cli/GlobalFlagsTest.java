@@ -34,6 +34,13 @@ class GlobalFlagsTest {
         "--limit=1 get k,                    get --limit=1 k",
         "mem li -w json,                     member list -w json",
         "compact 3,                          compaction 3",
+        "u li,                               user list",
+        "un k,                               undo k",
+        "ba,                                 back-to-etcd",
+        "back,                               back-to-etcd",
+        "backu li,                           backup list",
+        "b,                                  b",
+        "d,                                  d",
         "m li,                               m li",
         "--endpoints,                        --endpoints"})
     void globalFlagsAreMovedBehindTheCommand(String given, String moved) {

@@ -1,0 +1,140 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.undo;
+
+import io.grpc.StatusRuntimeException;
+import io.jangada.cli.answer.KeyRange;
+import io.jangada.cli.client.ClientOptions;
+import io.jangada.cli.internal.backup.DestinationOptions;
+import io.jangada.cli.internal.backup.TempDirOption;
+import io.jangada.cli.print.StandardError;
+import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.destination.Destination;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.reader.Range;
+import io.jangada.remote.internal.restore.Moment;
+import io.jangada.remote.internal.restore.Moments;
+import io.jangada.remote.internal.undo.Undo;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** See {@link Undo}. The flags that this class declares have no environment variables. */
+@Command(name = "undo", description = "Put deleted keys back as they were, in a running Jangada or etcd. Without --at, list the recent deletions.", mixinStandardHelpOptions = true)
+public final class UndoCommand implements Callable<Integer> {
+    private static final int LISTED_MAX = 100_000;
+
+    @Parameters(paramLabel = "KEY", description = "The key, or the prefix.")
+    private String key = "";
+
+    @Option(names = "--prefix", description = "All keys that begin with KEY.")
+    private boolean isPrefix;
+
+    @Option(names = "--at", paramLabel = "TIME|REVISION", description = "A moment before the deletion: a revision or, with --backup, a time such as 10m or 14:05.")
+    private @Nullable String at;
+
+    @Option(names = "--backup", paramLabel = "DEST", description = "Read the past from this backup. "
+            + DestinationOptions.DEST)
+    private @Nullable String backup;
+
+    @Option(names = "--chain", paramLabel = "N", description = "Use this chain of the backup, even if it has another cluster or history.")
+    private long chain;
+
+    @Option(names = "--yes", description = "Write without asking.")
+    private boolean isConfirmed;
+
+    @Option(names = "--overwrite", description = "Also put back the keys that have another value or lease now.")
+    private boolean overwrites;
+
+    @Option(names = "--limit", paramLabel = "N", defaultValue = ""
+            + Undo.LISTED_DEFAULT, description = "How many deletions to list (default: ${DEFAULT-VALUE}).")
+    private int listedMax;
+
+    @Mixin
+    private TempDirOption tempDir = new TempDirOption();
+
+    @Mixin
+    private DestinationOptions destinations = new DestinationOptions();
+
+    @Mixin
+    private ClientOptions client = new ClientOptions();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        checkFlags();
+        Moments moments = new Moments(Clock.system(ZoneId.systemDefault()));
+        Moment moment = at == null ? null : moments.parse(at);
+        KeyRange keys = KeyRange.of(List.of(key),
+                isPrefix ? KeyRange.Extent.PREFIX : KeyRange.Extent.AS_GIVEN);
+        Progress progress = new Progress(StandardError::say);
+        Path temp = tempDir.path();
+        return client.run((etcd, ignored) -> {
+            try (Destination destination = backup == null ? null : destinations.open(backup)) {
+                Undo undo = new Undo(etcd, new Range(keys.key(), keys.end()), temp, progress,
+                        System.out::println);
+                if (destination != null) {
+                    undo.useBackup(new ChainFiles(destination, progress), moments, chain);
+                }
+                if (moment == null) {
+                    undo.list(listedMax);
+                } else {
+                    undo.run(moment, overwrites ? Undo.Changed.OVERWRITE : Undo.Changed.KEEP,
+                            () -> isConfirmed || ask());
+                }
+            } catch (StatusRuntimeException failed) {
+                throw CommandFailure.error(Calls.text(failed));
+            }
+        });
+    }
+
+    private void checkFlags() {
+        if (key.isEmpty() && !isPrefix) {
+            throw CommandFailure.badArguments("KEY is empty: add --prefix for all keys");
+        }
+        if (chain != 0 && backup == null) {
+            throw CommandFailure.badArguments("--chain needs --backup");
+        }
+        if (at == null && (isConfirmed || overwrites)) {
+            throw CommandFailure.badArguments(
+                    "--yes and --overwrite need --at. Leave them out to list the recent deletions");
+        }
+        if (at != null && listedMax != Undo.LISTED_DEFAULT) {
+            throw CommandFailure.badArguments(
+                    "--limit is only for the list of deletions, and has no effect with --at");
+        }
+        if (listedMax < 1 || listedMax > LISTED_MAX) {
+            throw CommandFailure
+                    .badArguments("--limit is " + listedMax + ", not 1 to " + LISTED_MAX);
+        }
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // JDK 21 returns null without a terminal.
+    private static boolean ask() {
+        Console console = System.console();
+        if (console == null || !isTerminal(console)) {
+            throw CommandFailure
+                    .error("nothing was written: without a terminal, confirm the plan with --yes");
+        }
+        String answer = console.readLine("Write these keys? [y/N] ");
+        return answer != null && answer.strip().matches("(?i)y|yes");
+    }
+
+    /* JDK 22 has a console for pipes too, and adds this method. */
+    private static boolean isTerminal(Console console) {
+        try {
+            return (Boolean) Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException ignored) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,287 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.grpc.Status;
+import io.jangada.api.etcd.AlarmRequest;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.StatusResponse;
+import io.jangada.api.etcd.TxnRequest;
+import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.MemberUrls;
+import io.jangada.harness.Polling;
+import io.jangada.server.EtcdServer;
+import io.jangada.server.config.FlagArguments;
+import io.jangada.server.config.FlagValues;
+import io.jangada.server.config.ServerFlags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Undoes deletions from the cluster's own history. {@code -Djangada.etcd} names another etcd than the one on the PATH. */
+@Tag("thorough")
+@Tag("backups")
+class UndoCommandTest {
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final Path folder;
+
+    UndoCommandTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable one : started) {
+            one.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jangada", "etcd"})
+    void putsBackDeletedKeysAndKeepsLaterWritesUnlessTold(String product) throws Exception {
+        UndoScene scene = start(product);
+        long living = scene.grant();
+        long ended = scene.grant();
+        scene.fill(2, "old");
+        scene.put("/a/living", "old", living);
+        scene.put("/a/ended", "old", ended);
+        scene.put("/a/\033\udcff", "");
+        String at = "--at=" + scene.deleteAll();
+        scene.revoke(ended);
+        scene.put("/a/1", "new");
+        scene.put("/a/created", "new");
+
+        assertThat(scene.undo(1, at, "--yes"))
+                .contains("changed later: \"/a/1\"", "lease has ended: \"/a/ended\"",
+                        "1 key: keep, created later", "put back 3 keys", "--overwrite")
+                .doesNotContain("\033");
+        assertThat(scene.keys()).containsExactly("/a/\033\udcff=", "/a/0=old", "/a/1=new",
+                "/a/created=new", "/a/living=old@" + living);
+
+        scene.undo(0, at, "--yes", "--overwrite");
+        assertThat(scene.keys()).hasSize(5).contains("/a/1=old", "/a/created=new");
+        long revision = scene.revision();
+        assertThat(scene.undo(0, at, "--yes", "--overwrite")).contains("nothing to write");
+        assertThat(scene.revision()).isEqualTo(revision);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jangada", "etcd"})
+    void changesDuringThePromptDoNoHarm(String product) throws Exception {
+        UndoScene scene = start(product);
+        long lease = scene.grant();
+        scene.fill(4, "old");
+        scene.put("/a/leased", "old", lease);
+        long at = scene.deleteAll();
+        scene.put("/a/1", "seen");
+        scene.put("/a/2", "seen");
+
+        assertThatThrownBy(() -> scene.undoWhile(at, folder, () -> {
+            scene.put("/a/0", "unseen");
+            scene.put("/a/1", "unseen");
+            scene.revoke(lease);
+            scene.compact();
+            return true;
+        })).hasMessageContaining("kept the later writes to 2 keys");
+
+        assertThat(scene.keys()).containsExactly("/a/0=unseen", "/a/1=unseen", "/a/2=old",
+                "/a/3=old");
+        assertThat(scene.lines).contains("put back 2 keys; left out 1 key whose lease has ended");
+    }
+
+    @Test
+    void refusesWithTheChoicesAndWritesNothing() throws Exception {
+        UndoScene scene = start("jangada");
+        scene.fill(4, "old");
+        scene.compact();
+        scene.deleteAll();
+        long revision = scene.put("/b", "");
+        String choice = "revision 6 deleted 4 keys: \"/a/0\", \"/a/1\", \"/a/2\", ...\n  undo it and all later ones with: --at 5\n";
+
+        assertThat(scene.undo(0)).contains(choice);
+        assertThat(scene.undo(1, "--at=10m", "--yes")).contains("has no times", choice);
+        assertThat(scene.undo(1, "--at=4", "--yes")).contains("compacted revision 4", choice);
+        assertThat(scene.undo(1, "--at=6", "--yes")).contains("itself a deletion", "--at 5");
+        assertThat(scene.undo(1, "--at=7", "--yes")).contains("nothing to undo", choice);
+        assertThat(scene.undo(1, "--at=8", "--yes")).contains("in the future", choice);
+        assertThat(scene.undo(1, "--at=5")).contains("4 keys: put back", "without a terminal");
+        assertThatThrownBy(() -> scene.undoWhile(5, folder, () -> false))
+                .hasMessageContaining("not confirmed");
+        assertThat(scene.revision()).isEqualTo(revision);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jangada", "etcd"})
+    void transactionsShrinkToTheLimitsOfTheCluster(String product) throws Exception {
+        UndoScene scene = start(product, "--max-txn-ops=5", "--max-request-bytes=10000");
+        scene.fill(40, "v".repeat(3_000));
+        List<String> fitting = scene.keys();
+        scene.put("/a/" + "1".repeat(6_000), ""); // Its comparison repeats the key.
+
+        assertThat(scene.undo(1, "--at=" + scene.deleteAll(), "--yes"))
+                .contains("request is too large", "refused 1 key");
+        assertThat(scene.keys()).isEqualTo(fitting);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jangada", "etcd"})
+    void raisesNoAlarmAtTheQuota(String product) throws Exception {
+        UndoScene scene = start(product, "--quota-backend-bytes=3000000");
+        String value = "v".repeat(100_000);
+        scene.fill(9, value);
+        long at = scene.deleteAll();
+
+        assertThatThrownBy(() -> scene.undoWhile(at, folder, () -> {
+            scene.put("/b", value.repeat(13));
+            Polling.until(() -> "the size", Polling.PATIENCE,
+                    () -> scene.client.maintenance().status(StatusRequest.getDefaultInstance())
+                            .getDbSizeInUse() > 2_200_000);
+            return true;
+        })).hasMessageContaining("of its quota");
+        assertThat(scene.undo(1, "--at=" + at)).contains("of its quota");
+        assertThat(scene.keys()).isEmpty();
+        assertThat(
+                scene.client.maintenance().alarm(AlarmRequest.getDefaultInstance()).getAlarmsList())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jangada", "etcd"})
+    void needsRightsOnlyOnThePrefix(String product) throws Exception {
+        UndoScene scene = start(product, "--bcrypt-cost=4");
+        scene.put("/a/leased", "old", scene.grant());
+        scene.fill(1, "old");
+        long at = scene.deleteAll();
+        for (String command : List.of("user add root:r", "user grant-role root root",
+                "user add u:p", "role add a",
+                "role grant-permission a readwrite /a/ --prefix", "user grant-role u a",
+                "auth enable")) {
+            assertThat(Program.here(
+                    (command + " --command-timeout=60s --endpoints=" + endpoint(scene)).split(" "))
+                    .exitCode()).as(command).isZero();
+        }
+
+        assertThat(scene.undo(0, "--user=u:p")).contains("--at " + at);
+        assertThat(scene.undo(0, "--user=u:p", "--at=" + at, "--yes")).contains("put back 2 keys");
+        assertThat(scene.undo(2, "--user=u:typo")).contains("authentication failed")
+                .doesNotContain("--dest-user");
+    }
+
+    @Test
+    void writesEachKeyOnceDespiteLostResponsesAndAnAbortedRun() throws Exception {
+        UndoScene scene = start("jangada", "--max-txn-ops=2");
+        scene.fill(8, "old");
+        List<String> before = scene.keys();
+        long at = scene.deleteAll();
+        Queue<Status> faults = new ConcurrentLinkedQueue<>(List.of(Status.UNAVAILABLE,
+                Status.DEADLINE_EXCEEDED, Status.OK, Status.PERMISSION_DENIED));
+        UndoScene lossy = behindProxy(scene, request -> {
+            if (request instanceof TxnRequest txn && txn.getCompareCount() > 0) {
+                Status fault = faults.remove();
+                if (!fault.isOk()) {
+                    throw fault.asRuntimeException();
+                }
+            }
+        });
+
+        assertThat(lossy.undo(1, "--at=" + at, "--yes")).contains("At least 2 of 8 keys")
+                .doesNotContain("changed later");
+        assertThat(scene.undo(0, "--at=" + at, "--yes")).contains("put back 4 keys");
+        assertThat(scene.keys()).isEqualTo(before);
+        assertThat(scene.revision()).isEqualTo(at + 1 + 4);
+    }
+
+    @Test
+    void aCompactionBetweenTwoPagesGivesNoPartialPlan() throws Exception {
+        UndoScene scene = start("jangada");
+        scene.fill(20, "old");
+        long at = scene.deleteAll();
+        UndoScene compacting = behindProxy(scene, request -> {
+            if (request instanceof RangeRequest range && range.getLimit() > 0) {
+                scene.compact();
+            }
+        });
+
+        assertThat(compacting.undo(1, "--at=" + at, "--yes"))
+                .contains("has compacted revision " + at);
+        assertThat(scene.keys()).isEmpty();
+    }
+
+    @Test
+    void outlastsTheLeader() throws Exception {
+        List<MemberUrls> urls = List.of(MemberUrls.free("m1"), MemberUrls.free("m2"),
+                MemberUrls.free("m3"));
+        Map<String, EtcdServer> members = new HashMap<>();
+        started.push(() -> members.values().forEach(EtcdServer::close));
+        for (MemberUrls one : urls) {
+            members.put(one.endpoint(), EtcdServer.start(ServerFlags.config(
+                    FlagValues.of(FlagArguments.parse(one.flags(folder.resolve(one.name()), urls)),
+                            Map.of()))));
+        }
+        members.values().forEach(member -> member.ready().join());
+        UndoScene scene = keep(new UndoScene(members.keySet().toArray(String[]::new)));
+        scene.fill(2, "old");
+
+        scene.undoWhile(scene.deleteAll(), folder, () -> {
+            String leader = Collections.max(members.keySet(), Comparator.comparing(endpoint -> {
+                StatusResponse status = scene.client.maintenance(endpoint)
+                        .status(StatusRequest.getDefaultInstance());
+                return status.getLeader() == status.getHeader().getMemberId();
+            }));
+            Objects.requireNonNull(members.remove(leader)).close();
+            return true;
+        });
+
+        assertThat(keep(new UndoScene(members.keySet().toArray(String[]::new))).keys())
+                .containsExactly("/a/0=old", "/a/1=old");
+    }
+
+    private UndoScene start(String product, String... flags) throws Exception {
+        if (product.equals("jangada")) {
+            return keep(
+                    new UndoScene(keep(new ServerHere(folder.resolve("data"), flags)).endpoint()));
+        }
+        assumeTrue(EtcdProcess.isInstalled(), "needs etcd");
+        MemberUrls urls = MemberUrls.free("e1");
+        List<String> all = urls.flags(folder.resolve("data"), List.of(urls));
+        all.addAll(List.of(flags));
+        keep(new LoggedProcess(folder.resolve("log")))
+                .start(List.of(System.getProperty("jangada.etcd", "etcd")), all).awaitReady();
+        return keep(new UndoScene(urls.endpoint()));
+    }
+
+    private UndoScene behindProxy(UndoScene scene, Consumer<Object> afterRequest)
+            throws IOException {
+        return keep(
+                new UndoScene(keep(new MeddlingProxy(endpoint(scene), afterRequest)).endpoint()));
+    }
+
+    private static String endpoint(UndoScene scene) {
+        return scene.client.endpoints().getFirst();
+    }
+
+    private <T extends AutoCloseable> T keep(T one) {
+        started.push(one);
+        return one;
+    }
+}

@@ -1,0 +1,124 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.harness.Polling;
+import io.jangada.remote.internal.backup.Backup;
+import io.jangada.remote.internal.backup.BackupSettings;
+import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.chain.Span;
+import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.destination.Destination;
+import io.jangada.remote.internal.destination.DirectoryDestination;
+import io.jangada.remote.internal.reader.Progress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("thorough")
+@Tag("backups")
+class UndoFromBackupTest {
+    @Test
+    void usesTheClustersOwnBackupAndAnyOtherOnlyByItsChain(@TempDir Path folder) throws Exception {
+        Path dest = Files.createDirectory(folder.resolve("backup"));
+        String backup = "--backup=" + dest;
+        List<String> twinFlags;
+        try (ServerHere server = new ServerHere(folder.resolve("own"));
+                UndoScene scene = new UndoScene(server.endpoint())) {
+            twinFlags = server.flags().stream().filter(flag -> !flag.startsWith("--data-dir"))
+                    .toList();
+            scene.put("/a0", "outside");
+            scene.fill(2, "old");
+            Instant before = deleteDuringBackup(scene, dest, folder);
+            assertThat(scene.undo(0, backup)).containsOnlyOnce("revision 5 deleted")
+                    .contains("2 keys at 20", "--at 4\n");
+            scene.compact();
+            scene.put("/a/late", "old");
+            scene.deleteAll();
+
+            assertThat(scene.undo(0, backup)).containsSubsequence("revision 7 deleted 1 key:",
+                    "--at 6\n",
+                    "revision 5 deleted 2 keys at ", "--at 4 --backup " + dest + "\n");
+            assertThat(scene.undo(0, backup, "--limit=1")).contains("--at 6", "--limit")
+                    .doesNotContain("--at 4");
+            assertThat(scene.undo(1, backup, "--at=5", "--yes")).contains("itself a deletion",
+                    "--at 4");
+            scene.undo(0, backup, "--at=" + before, "--yes");
+            assertThat(scene.undo(0, backup, "--at=6", "--yes")).contains("the cluster's history");
+            assertThat(scene.keys()).containsExactly("/a/0=old", "/a/1=old", "/a/late=old");
+        }
+        try (ServerHere twin = new ServerHere(folder.resolve("twin"),
+                twinFlags.toArray(String[]::new))) {
+            assertNeedsChain(twin, backup, "may have another history");
+        }
+        try (ServerHere other = new ServerHere(folder.resolve("other"),
+                "--initial-cluster-token=other")) {
+            assertNeedsChain(other, backup, "no chain of this cluster");
+        }
+    }
+
+    private static void assertNeedsChain(ServerHere server, String backup, String reason) {
+        try (UndoScene scene = new UndoScene(server.endpoint())) {
+            assertThat(scene.undo(1, backup, "--at=4", "--yes")).contains(reason, "--chain");
+            assertThat(scene.keys()).isEmpty();
+            assertThat(scene.undo(0, backup, "--at=4", "--yes", "--chain=1"))
+                    .contains("warning: chain 1", "put back 2 keys");
+            assertThat(scene.keys()).containsExactly("/a/0=old", "/a/1=old");
+        }
+    }
+
+    /** Returns a time before the deletion. */
+    private static Instant deleteDuringBackup(UndoScene scene, Path dest, Path tempDir)
+            throws Exception {
+        try (Destination destination = new DirectoryDestination(dest);
+                EtcdClient client = scene.client.of(scene.client.endpoints());
+                ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            ChainFiles files = new ChainFiles(destination, new Progress(ignored -> {}));
+            Backup backup = new Backup(client, files,
+                    new BackupSettings(Duration.ofSeconds(1), Duration.ofDays(1),
+                            Duration.ofDays(7), tempDir, InstantSource.system()));
+            Future<?> running = thread.submit(backup::run);
+            try {
+                BackupHeader first = awaitEnd(files, end -> true);
+                awaitEnd(files, end -> end.getTimeMillis() > first.getTimeMillis());
+                long at = scene.deleteAll();
+                awaitEnd(files, end -> end.getRevision() > at);
+                return Instant.ofEpochMilli(first.getTimeMillis());
+            } finally {
+                backup.stop();
+                running.get();
+            }
+        }
+    }
+
+    private static BackupHeader awaitEnd(ChainFiles files, Predicate<BackupHeader> wanted) {
+        List<BackupHeader> found = new ArrayList<>();
+        Polling.until(() -> "the backup", Polling.PATIENCE, () -> {
+            try {
+                for (Chain chain : files.chains()) {
+                    chain.spans().stream().map(Span::end).filter(wanted).forEach(found::add);
+                }
+                return !found.isEmpty();
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        });
+        return found.getFirst();
+    }
+}
