@@ -21,6 +21,7 @@ final class ControlPlane implements AutoCloseable {
     private final Path folder;
     private final int port = FreePorts.reserve(1).getFirst();
     private final int proxyPort = FreePorts.reserve(1).getFirst();
+    private final String store = Member.freeUrl();
     private final TestAuthority authority;
     private final List<Member> programs = new ArrayList<>();
 
@@ -30,7 +31,12 @@ final class ControlPlane implements AutoCloseable {
     }
 
     void start() throws IOException, InterruptedException {
-        String store = Member.freeUrl();
+        startWithoutControllers();
+        start("kube-controller-manager", configFlag(), "--controllers=" + CONTROLLERS,
+                "--leader-elect=false", "--secure-port=0");
+    }
+
+    void startWithoutControllers() throws IOException, InterruptedException {
         Map<String, String> variables = new HashMap<>(Member.serving(store));
         variables.put("JANGADA_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         programs.add(new Member(List.of(Built.ETCD, "--data-dir=" + folder.resolve("store")),
@@ -61,13 +67,16 @@ final class ControlPlane implements AutoCloseable {
                 "--service-cluster-ip-range=10.96.0.0/16");
         start("kubectl", configFlag(), "proxy", "--port=" + proxyPort);
         api.await("http://127.0.0.1:" + proxyPort + "/readyz");
-        start("kube-controller-manager", configFlag(), "--controllers=" + CONTROLLERS,
-                "--leader-elect=false", "--secure-port=0");
     }
 
     private Member start(String... command) throws IOException {
         programs.add(new Member(List.of(command), Map.of(), folder.resolve(command[0] + ".log")));
         return programs.getLast();
+    }
+
+    /** The client URL of the member. */
+    String store() {
+        return store;
     }
 
     int port() {
