@@ -27,7 +27,7 @@ final class ClusterHistory {
     private static final int PAGE_KEYS_MAX = 2_000;
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
-    /** Before 3.4.31 and 3.5.13, etcd may answer a progress request ahead of the events, or never. */
+    /** Before 3.4.31 and 3.5.13, etcd does not answer progress requests reliably (Kubernetes: FeatureSupportChecker). */
     private static final Pattern WITHOUT_PROGRESS = Pattern
             .compile("3\\.([0-3]\\..*|4\\.([12]?\\d|30)|5\\.(\\d|1[0-2]))");
 
