@@ -10,7 +10,7 @@
   </parent>
   <artifactId>jangada-remote</artifactId>
   <name>Jangada remote</name>
-  <description>Works on a running cluster through etcd's client API: the program's client, and the engine of migrate</description>
+  <description>Works on a running cluster through etcd's client API: the program's client, and the engines of migrate, backup and undo</description>
   <properties>
     <release.skip>true</release.skip>
   </properties>

@@ -149,7 +149,7 @@ public final class Backup {
             boolean isLast = stop.getCount() == 0;
             boolean skipsRound = appender.isFull();
             Deadline next = Calls.deadline(job.settings().round());
-            if (!appender.isFull()) {
+            if (!skipsRound) {
                 appender.add(observer.observe(appender.last().header()));
             }
             Outcome outcome = appender.flush();

@@ -11,7 +11,6 @@ import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.reader.Changes;
 import io.jangada.remote.internal.reader.Progress;
 import io.jangada.remote.internal.reader.TempFiles;
-import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.internal.SnapshotContent;
 import io.jangada.server.backup.internal.SnapshotEdit;
 import java.io.DataInputStream;
@@ -21,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -105,14 +103,7 @@ public final class PastState implements AutoCloseable {
                 replay.compactRevision(),
                 replay.leases(content(), survivors.leases()), replay.users(content()))
                 .write(content(), file);
-        MessageDigest digest = SnapshotFile.sha256();
-        LongConsumer meter = progress.meter("computing the checksum");
-        ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
-        for (file.position(0); file.read(buffer.clear()) >= 0;) {
-            meter.accept(buffer.position());
-            digest.update(buffer.flip());
-        }
-        Channels.newOutputStream(file).write(digest.digest());
+        SnapshotEdit.appendSha256(file, progress.meter("computing the checksum"));
     }
 
     private SnapshotContent content() throws IOException {

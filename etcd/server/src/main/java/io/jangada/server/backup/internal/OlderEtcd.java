@@ -5,16 +5,11 @@ import com.google.protobuf.ByteString;
 import io.jangada.bbolt.BoltReader;
 import io.jangada.bbolt.BoltVisitor;
 import io.jangada.bbolt.BoltWriter;
-import io.jangada.server.backup.SnapshotFile;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.util.Set;
 
 /**
@@ -44,10 +39,7 @@ public final class OlderEtcd implements BoltVisitor {
             BoltWriter out = new BoltWriter(file);
             BoltReader.open(in, in.size()).read(name -> true, new OlderEtcd(out));
             out.finish();
-            MessageDigest digest = SnapshotFile.sha256();
-            Channels.newInputStream(file.position(0))
-                    .transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-            Channels.newOutputStream(file).write(digest.digest());
+            SnapshotEdit.appendSha256(file, bytes -> {});
         }
     }
 

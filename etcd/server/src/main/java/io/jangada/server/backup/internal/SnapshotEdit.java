@@ -7,13 +7,17 @@ import io.jangada.api.auth.User;
 import io.jangada.api.internal.Users;
 import io.jangada.api.lease.Lease;
 import io.jangada.bbolt.BoltWriter;
+import io.jangada.server.backup.SnapshotFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * Another state for the cluster of a snapshot (etcd: server/storage/schema). It keeps the members and the version of the format, and has
@@ -71,6 +75,17 @@ public record SnapshotEdit(History history, long compactRevision, Map<Long, Long
         }
         named(out, "meta", meta);
         out.finish();
+    }
+
+    /** Turns the database in {@code file} into a snapshot. {@code meter} gets the length of each part that this has read. */
+    public static void appendSha256(FileChannel file, LongConsumer meter) throws IOException {
+        MessageDigest digest = SnapshotFile.sha256();
+        ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
+        for (file.position(0); file.read(buffer.clear()) >= 0;) {
+            meter.accept(buffer.position());
+            digest.update(buffer.flip());
+        }
+        Channels.newOutputStream(file).write(digest.digest());
     }
 
     private static void named(BoltWriter out, String bucket, Map<String, ByteString> rows)
