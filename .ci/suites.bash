@@ -13,7 +13,7 @@ own_files() {
   local cli_tests=etcd/cli/src/test/java/io/jangada/cli
   case $1 in
     tlc) echo docs/spec verification/archtest/src/test/java/io/jangada/archtest/RecoverySpecTest.java ;;
-    program) echo etcd/{cli,remote} docs/server/{installing,running,monitoring,slow-requests,backups,disasters,moving,troubleshooting}.md ;;
+    program) echo etcd/{cli,remote} docs/server/{installing,running,monitoring,slow-requests,backups,disasters,moving,security,troubleshooting}.md ;;
     moves)
       echo verification/{proof,harness} etcd/remote "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" \
         etcd/cli/src/test/java/io/jangada/remote "$cli_tests/EarlierMoveIT.java"
@@ -26,7 +26,7 @@ own_files() {
         "$cli_tests"/{MixedCluster,Release,ReleaseCache,LargeRequests,BulkKeys,Ledger,PacedLoad,Calls,Logins}.java
       ;;
     packages)
-      echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate} docs/server/{kubeadm,moving,disasters}.md \
+      echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate,backup,undo} docs/server/{kubeadm,moving,disasters}.md \
         etcd/remote verification/build-release
       ;;
     browser) echo verification/console-test "$server/console" etcd/server/src/main/resources "$cli/demo" ;;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The figures of docs/server/backups.md. */
+/** The figures on backups in docs/performance.md. */
 @Tag("thorough")
 @Tag("backups")
 @EnabledIfSystemProperty(named = "jangada.scale", matches = "full", disabledReason = "needs verification/campaign large-backup")
@@ -87,7 +87,7 @@ class LargeBackupIT {
             ManagedChannel channel = cluster.start(BackedUpCluster.JANGADA);
             LoggedProcess backup = cluster.jangada("backup", "run", "dest")
                     .says("saved a snapshot");
-            cpuMillisOfPuts(cluster, channel, 5 * WINDOW_PUTS);
+            cpuMillisOfPuts(cluster, channel, 4 * WINDOW_PUTS);
             long withMillis = 0;
             long withoutMillis = 0;
             for (int pair = 0; pair < WINDOW_PAIRS; pair++) {

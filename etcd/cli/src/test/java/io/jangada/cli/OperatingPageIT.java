@@ -54,7 +54,7 @@ class OperatingPageIT {
     private static final String MAJORITY = "After the loss of a majority";
     private static final String FORCING = "Forcing a new cluster";
     private static final String UPGRADING = "Upgrading a cluster";
-    private static final String BACKUPS = "Backups";
+    private static final String BACKUPS = "Single snapshots";
     private static final String RESTORING = "Restoring";
     private static final String FROM_ETCD = "Importing the data directories";
     private static final String BY_SNAPSHOT = "By a snapshot";

@@ -50,7 +50,7 @@ final class Recipes {
         }
     }
 
-    /** The blocks that are marked {@code sh} are left to MovingPageIT. */
+    /** The blocks that are marked {@code sh} are left to MovingPageIT and BackupsPageIT. */
     static Recipes ofOperatingPages() throws IOException {
         StringBuilder text = new StringBuilder();
         for (String page : OPERATING_PAGES) {

@@ -1,0 +1,65 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.harness.FreePorts;
+import io.jangada.harness.LoggedProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the shell blocks of docs/server/backups.md in their order, on free ports. */
+@Tag("thorough")
+@Tag("backups")
+class BackupsPageIT {
+    @Test
+    void newUserGetsFromNothingToATestedRestore(@TempDir Path folder) throws Exception {
+        List<Integer> ports = FreePorts.reserve(2);
+        String page = Files.readString(Path.of("../../docs/server/backups.md"))
+                .replace(":12379", ":" + ports.getFirst()).replace(":12380", ":" + ports.getLast());
+        Iterator<String> blocks = Pattern.compile("(?s)```sh\n(.*?)```").matcher(page).results()
+                .map(block -> block.group(1)).iterator();
+        try (ServerHere cluster = new ServerHere(folder.resolve("cluster"));
+                LoggedProcess backup = terminal(folder, "backup", cluster);
+                LoggedProcess trial = terminal(folder, "trial", cluster);
+                LoggedProcess shell = terminal(folder, "shell", cluster)) {
+            type(backup, blocks.next()).says("saved a snapshot");
+            String before = type(shell, blocks.next() + "declare -p before").exits(0).lines()
+                    .toList().getLast() + "\n";
+            assertThat(type(shell, blocks.next()).exits(0)).contains("revisions 1 to 3",
+                    "is intact");
+            type(trial, before + blocks.next()).says("reached revision 2").awaitReady();
+            assertThat(type(shell, blocks.next()).exits(0)).contains("hello");
+
+            assertThat(type(shell, before + blocks.next()).exits(0))
+                    .contains("revision 3 deleted 1 key", "put back 1 key");
+            assertThat(cluster.output("get", "/trial/greeting")).contains("hello");
+
+            type(shell, blocks.next()).exits(0);
+            assertThat(Program.here("snapshot", "verify", folder.resolve("latest.db").toString())
+                    .exitCode()).isZero();
+            assertThat(blocks).isExhausted();
+        }
+    }
+
+    private static LoggedProcess terminal(Path folder, String name, ServerHere cluster) {
+        LoggedProcess terminal = new LoggedProcess(folder.resolve(name + ".log")).directory(folder);
+        terminal.environment()
+                .putAll(Map.of("PATH",
+                        Path.of(Program.path()).getParent() + ":" + System.getenv("PATH"),
+                        "ETCDCTL_ENDPOINTS", cluster.endpoint(), "ETCDCTL_COMMAND_TIMEOUT", "60s"));
+        return terminal;
+    }
+
+    private static LoggedProcess type(LoggedProcess terminal, String commands) throws IOException {
+        return terminal.start(List.of("bash", "-ec"), List.of(commands));
+    }
+}
