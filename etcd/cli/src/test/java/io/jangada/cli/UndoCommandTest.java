@@ -89,9 +89,7 @@ class UndoCommandTest {
     @ValueSource(strings = {"jangada", "etcd"})
     void changesDuringThePromptDoNoHarm(String product) throws Exception {
         UndoScene scene = start(product);
-        long lease = scene.grant();
         scene.fill(4, "old");
-        scene.put("/a/leased", "old", lease);
         long at = scene.deleteAll();
         scene.put("/a/1", "seen");
         scene.put("/a/2", "seen");
@@ -99,14 +97,22 @@ class UndoCommandTest {
         assertThatThrownBy(() -> scene.undoWhile(at, folder, () -> {
             scene.put("/a/0", "unseen");
             scene.put("/a/1", "unseen");
-            scene.revoke(lease);
             scene.compact();
             return true;
         })).hasMessageContaining("kept the later writes to 2 keys");
 
         assertThat(scene.keys()).containsExactly("/a/0=unseen", "/a/1=unseen", "/a/2=old",
                 "/a/3=old");
-        assertThat(scene.lines).contains("put back 2 keys; left out 1 key whose lease has ended");
+
+        // A missing lease fails the whole transaction, and would hide a missing comparison above.
+        long lease = scene.grant();
+        scene.put("/a/leased", "old", lease);
+        scene.undoWhile(scene.deleteAll(), folder, () -> {
+            scene.revoke(lease);
+            return true;
+        });
+        assertThat(scene.keys()).hasSize(4);
+        assertThat(scene.lines).contains("put back 4 keys; left out 1 key whose lease has ended");
     }
 
     @Test
