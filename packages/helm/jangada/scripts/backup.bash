@@ -4,7 +4,7 @@ set -euo pipefail
 shopt -s nullglob
 release=$1 keep=$2
 
-rm -f -- "$release"_*Z.db-*.part # A job that was killed has left them.
+rm -f -- "$release"_*Z.db-*.part # A killed job of an earlier release has left them.
 now=$(date -u +%Y%m%dT%H%M%SZ)
 jangada snapshot save "${release}_$now.db"
 

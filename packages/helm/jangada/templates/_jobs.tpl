@@ -12,9 +12,8 @@ app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 {{/* The container of a client of the cluster. It ends with the list of mounts. The context may also have Hosts, Resources and S3. */}}
 {{- define "jangada.client" -}}
 {{- $scheme := empty .Values.tls.clientSecret | ternary "http" "https" }}
-{{- $service := printf "%s.%s.svc.%s" .Release.Name .Release.Namespace .Values.clusterDomain }}
 {{- $endpoints := list }}
-{{- range .Hosts | default (list $service) }}
+{{- range .Hosts | default (list (include "jangada.serviceHost" .)) }}
 {{- $endpoints = append $endpoints (printf "%s://%s:%v" $scheme . $.Values.ports.client) }}
 {{- end -}}
 {{ include "jangada.container" . }}
@@ -82,4 +81,17 @@ spec:
       {{- include "jangada.client" $top | nindent 6 }}
   volumes:
     {{- include "jangada.clientVolumes" $top | nindent 4 }}
+{{- end }}
+
+{{/* The host names of the members, as JSON. */}}
+{{- define "jangada.memberHosts" }}
+{{- $hosts := list }}
+{{- range until (int .Values.members) }}
+{{- $hosts = append $hosts (printf "%s-%d.%s" $.Release.Name . (include "jangada.domain" $)) }}
+{{- end }}
+{{- toJson $hosts }}
+{{- end }}
+
+{{- define "jangada.serviceHost" }}
+{{- printf "%s.%s.svc.%s" .Release.Name .Release.Namespace .Values.clusterDomain }}
 {{- end }}

@@ -1,4 +1,7 @@
 {{- if (.Values.backup).schedule }}
+{{- /* With the service alone, "snapshot save" would accept a member that has no quorum. */}}
+{{- $hosts := prepend (include "jangada.memberHosts" . | fromJsonArray) (include "jangada.serviceHost" .) }}
+{{- $client := dict "Values" .Values "Release" .Release "Chart" .Chart "Hosts" $hosts }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -26,7 +29,7 @@ spec:
               command: [bash, -c, {{ .Files.Get "scripts/backup.bash" | quote }}, backup]
               args: [{{ quote .Release.Name }}, {{ .Values.backup.keep | default 24 | quote }}]
               workingDir: /backups
-              {{- include "jangada.client" . | nindent 14 }}
+              {{- include "jangada.client" $client | nindent 14 }}
                 - {name: backups, mountPath: /backups}
           volumes:
             {{- include "jangada.clientVolumes" . | nindent 12 }}

@@ -3,10 +3,7 @@
 {{- $labels := include "jangada.jobLabels" (list . "continuous-backup") }}
 {{- $s3 := and $backup.s3Url .Values.s3 | default dict }}
 {{- /* To continue its chain after a rolling restart, the backup must reach each member. */}}
-{{- $hosts := list }}
-{{- range until (int .Values.members) }}
-{{- $hosts = append $hosts (printf "%s-%d.%s" $.Release.Name . (include "jangada.domain" $)) }}
-{{- end }}
+{{- $hosts := include "jangada.memberHosts" . | fromJsonArray }}
 {{- $client := dict "Values" .Values "Release" .Release "Chart" .Chart "Hosts" $hosts "S3" $s3 "Resources" ($backup.resources | default .Values.resources) }}
 apiVersion: apps/v1
 kind: Deployment

@@ -75,6 +75,16 @@ class ChartIT {
     }
 
     @Test
+    void theScheduledSnapshotCanChooseAmongAllMembers() throws Exception {
+        String job = Chart
+                .first(V1CronJob.class, Chart.yaml("backup.claimName=b", "backup.schedule=@daily"))
+                .toString();
+
+        assertThat(job).contains("http://jangada.default.svc", ",http://jangada-0.",
+                ",http://jangada-2.");
+    }
+
+    @Test
     void theContinuousBackupReachesAllMembersAndS3AndIsNoMember() throws Exception {
         String yaml = Chart.yaml("tls.clientSecret=c", "continuousBackup.s3Url=s3://b/p",
                 "continuousBackup.flags={--keep=30d}", "s3.endpoint=https://store", "s3.region=r",
