@@ -39,7 +39,8 @@ class LargeBackupIT {
     private static final int VALUE_BYTES = 4_000;
     private static final int KEY_COUNT = 500_000;
     private static final int KEYS_PER_TXN = 100;
-    private static final int PUTS_PER_SECOND = 500;
+    private static final int PUTS_PER_SECOND = Integer.getInteger("jangada.rate", 500);
+    private static final int WARM_UP_PUTS = 40_000;
     private static final int WINDOW_PUTS = 20 * PUTS_PER_SECOND;
     private static final int WINDOW_PAIRS = 3;
 
@@ -87,7 +88,9 @@ class LargeBackupIT {
             ManagedChannel channel = cluster.start(BackedUpCluster.JANGADA);
             LoggedProcess backup = cluster.jangada("backup", "run", "dest")
                     .says("saved a snapshot");
-            cpuMillisOfPuts(cluster, channel, 4 * WINDOW_PUTS);
+            Calls.forEach(IntStream.range(0, WARM_UP_PUTS).boxed().toList(),
+                    number -> KVGrpc.newFutureStub(channel).put(put(number)), Calls::await);
+            cpuMillisOfPuts(cluster, channel, 2 * WINDOW_PUTS);
             long withMillis = 0;
             long withoutMillis = 0;
             for (int pair = 0; pair < WINDOW_PAIRS; pair++) {
