@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("thorough")
 @Tag("backups")
 @ExtendWith(TestAws.class)
-class S3DestinationIT extends DestinationContract {
+class BucketDestinationIT extends DestinationContract {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private static Path serverFolder;

@@ -37,14 +37,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 @Tag("backups")
 @ExtendWith(TestAws.class)
-class S3RequestsIT {
+class BucketRequestsIT {
     private static final String URL = "s3://bucket";
     private static final String EMPTY = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
 
     private final HttpServer server;
     private final String endpoint;
 
-    S3RequestsIT() throws IOException {
+    BucketRequestsIT() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         endpoint = "http://localhost:" + server.getAddress().getPort();
         server.start();

@@ -175,7 +175,9 @@ class GateTest {
         assertThat(tests.find(Pattern.compile("(?<=@Tag\\(\")[^\"]+")).stream()
                 .map(found -> found.substring(found.indexOf(' ') + 1)).distinct())
                 .containsExactlyInAnyOrderElementsOf(Stream
-                        .concat(Stream.of("thorough"), SUITES.subList(0, 6).stream()).toList());
+                        .concat(Stream.of("thorough"),
+                                SUITES.subList(0, SUITES.size() - 1).stream())
+                        .toList());
     }
 
     private void recordAPass() throws Exception {

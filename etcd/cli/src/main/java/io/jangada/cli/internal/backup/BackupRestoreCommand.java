@@ -10,6 +10,7 @@ import io.jangada.remote.internal.restore.PastState;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +97,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     }
 
     /* Returns the reached state in words. */
-    private String write(Moment moment, Path file) throws IOException {
+    private String write(Moment moment, Path file) {
         try (Destination destination = backup.open();
                 PastState state = backup.catalog(destination).fetch(moment, tempDir.path());
                 FileChannel out = FileChannel.open(file, StandardOpenOption.READ,
@@ -106,6 +107,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
                     + (state.timeMillis() == 0
                             ? ", with the users and leases of a later snapshot"
                             : ", as of " + backup.moments().text(state.timeMillis()));
+        } catch (IOException | UncheckedIOException failed) {
+            throw tempDir.explain(failed);
         }
     }
 }

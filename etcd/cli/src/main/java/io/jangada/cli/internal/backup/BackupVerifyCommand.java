@@ -7,6 +7,7 @@ import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.restore.Verification;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -22,7 +23,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
     private TempDirOption tempDir = new TempDirOption();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         try (Destination destination = backup.open()) {
             Verification.Result result = backup.verify(destination, tempDir.path());
             List<Coverage> coverages = result.catalog().coverages();
@@ -34,6 +35,8 @@ final class BackupVerifyCommand implements Callable<Integer> {
             BackupHeader end = coverages.getLast().spans().getLast().end();
             System.out.println("the backup is intact, and ends at revision " + end.getRevision()
                     + ", " + backup.moments().text(end.getTimeMillis()));
+        } catch (IOException | UncheckedIOException failed) {
+            throw tempDir.explain(failed);
         }
         return 0;
     }

@@ -2,6 +2,9 @@
 package io.jangada.cli.internal.backup;
 
 import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.server.error.internal.FileErrors;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
@@ -17,5 +20,18 @@ public final class TempDirOption {
             throw CommandFailure.badArguments("--temp-dir " + tempDir + " is not a directory");
         }
         return tempDir;
+    }
+
+    /** Adds the place to the error of a full disk, which names no file. The launcher's locale keeps that error in English. */
+    CommandFailure explain(Exception failure) {
+        String reason = FileErrors
+                .message(failure instanceof UncheckedIOException && failure.getCause() != null
+                        ? failure.getCause()
+                        : failure);
+        return CommandFailure.error(reason + (reason.equals("No space left on device")
+                ? ": --temp-dir " + tempDir + " has "
+                        + GoText.size(tempDir.toFile().getUsableSpace())
+                        + " free, and needs space for two snapshots and the later revisions"
+                : ""));
     }
 }
