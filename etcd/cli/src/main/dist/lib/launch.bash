@@ -73,8 +73,8 @@ elif [[ $command == train* ]]; then
 fi
 if [ "$recorded" != server ]; then try_quick_health "$@"; fi
 use_class_data "$recorded"
-# Members never get the S3 client. "undo" may have its URL from a variable. The class data stay valid, because these jars come last.
-if [[ $command != server && ($* == *s3://* || " $* " == *" undo "*) ]]; then libraries+="$home/lib/s3/*"; fi
+# Members never get the S3 client. The class data stay valid, because these jars come last.
+if [[ $command != server && $* == *s3://* ]]; then libraries+="$home/lib/s3/*"; fi
 # These signals end a JVM, but etcd ignores them. The JVM inherits ignored signals from this shell. Client commands keep the default,
 # because the programs that they run would inherit the setting too.
 if [ "$command" = server ]; then

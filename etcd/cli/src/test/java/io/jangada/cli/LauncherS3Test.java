@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which commands get the S3 client. */
 class LauncherS3Test {
     @ParameterizedTest
-    @CsvSource({"jangada backup list s3://bucket, true", "jangada --user=a undo key, true",
+    @CsvSource({"jangada backup list s3://bucket, true",
+        "jangada --user=a undo key --backup=s3://bucket, true",
         "jangada backup list folder, false",
         "jangada server --name undo, false", "etcd --name=s3://bucket, false",
         "jangada train, false", "jangada demo, false"})
