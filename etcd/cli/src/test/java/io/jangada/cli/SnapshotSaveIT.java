@@ -111,6 +111,7 @@ class SnapshotSaveIT {
                 calls.acquire();
             }
             killed.kill();
+            killed.awaitExit();
             assertThat(backups.toFile().list()).hasSize(2);
 
             assertThat(run(1,

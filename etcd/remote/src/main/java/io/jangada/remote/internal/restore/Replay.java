@@ -155,6 +155,6 @@ final class Replay {
     /** The newer users. Of all changes, only "auth enable" keeps their revision (etcd: authStore.AuthEnable). */
     Users users(SnapshotContent snapshot) {
         return Collections.max(List.of(snapshot.users(), users),
-                Comparator.comparing(Users::getRevision).thenComparing(Users::getEnabled));
+                Comparator.comparingLong(Users::getRevision).thenComparing(Users::getEnabled));
     }
 }

@@ -29,7 +29,7 @@ class SurvivorsTest {
                 .mapToObj(index -> new Change(random.nextInt(30), index / 5, random.nextInt(3) == 0,
                         random.nextInt(50)))
                 .toList();
-        long compacted = 10 + random.nextInt(50);
+        long compacted = 10L + random.nextInt(50);
 
         Survivors survivors = Survivors.of(rows -> {
             for (Change one : history) {
