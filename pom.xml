@@ -60,7 +60,7 @@
     <maven.compiler.release>21</maven.compiler.release>
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
     <target.dir>target</target.dir>
-    <test.classes>test-classes</test.classes>
+    <classes.prefix/>
     <!-- exports objects to the optional annotations; ModulesTest checks the types in signatures. -->
     <javac.lint>-Xlint:all,-exports,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic</javac.lint>
     <!-- Only the publisher knows these: RELEASING.md. -->
@@ -402,7 +402,8 @@
 
   <build>
     <directory>${project.basedir}/${target.dir}</directory>
-    <testOutputDirectory>${project.build.directory}/${test.classes}</testOutputDirectory>
+    <outputDirectory>${project.build.directory}/${classes.prefix}classes</outputDirectory>
+    <testOutputDirectory>${project.build.directory}/${classes.prefix}test-classes</testOutputDirectory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -516,6 +517,7 @@
         <version>3.7.0</version>
         <executions>
           <execution>
+            <inherited>false</inherited>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -527,9 +529,6 @@
                 <requireJavaVersion>
                   <version>[17,)</version>
                 </requireJavaVersion>
-                <requirePluginVersions/>
-                <dependencyConvergence/>
-                <banDuplicatePomDependencyVersions/>
               </rules>
             </configuration>
           </execution>
@@ -557,14 +556,6 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -602,28 +593,11 @@
           <compilerArgs>
             <arg>${javac.lint}</arg>
             <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RequireExplicitNullMarking:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingDefault:ERROR -Xep:UnnecessarilyFullyQualified:ERROR</arg>
-            <!-- A forked compiler gets Maven's own options, which open javac to Error Prone. Each module loads the thousands of classes
-                 of Error Prone again, so the options also make room for them, and skip their verification. -->
+            <!-- A forked compiler gets Maven's own JVM options, which also open javac to Error Prone. -->
             <arg>-J-XX:VMOptionsFile=${root.dir}/.mvn/jvm.config</arg>
             <arg>-J-Xms600m</arg>
             <arg>-J-Xmn400m</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
@@ -642,43 +616,73 @@
   </build>
 
   <profiles>
-    <!-- Error Prone makes compiling four times slower. So a build without a profile does not check the sources of tests. -->
+    <!-- The static checks, which the gate runs. Error Prone makes compiling four times slower, so other builds leave them out. -->
     <profile>
-      <id>plain</id>
-      <activation>
-        <activeByDefault>true</activeByDefault>
-      </activation>
+      <id>lint</id>
+      <properties>
+        <!-- In the usual directories, Maven would take unchecked classes for checked ones. -->
+        <classes.prefix>checked-</classes.prefix>
+      </properties>
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
+            <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
-                <id>default-testCompile</id>
+                <id>versions</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
                 <configuration>
-                  <compilerArgs combine.self="override">
-                    <arg>${javac.lint}</arg>
-                    <arg>-Werror</arg>
-                    <arg>-J${jvm.shortLived}</arg>
-                  </compilerArgs>
-                  <annotationProcessorPaths combine.self="override"/>
-                  <proc>none</proc>
+                  <rules>
+                    <requirePluginVersions/>
+                    <dependencyConvergence/>
+                    <banDuplicatePomDependencyVersions/>
+                  </rules>
                 </configuration>
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Each module loads Error Prone's thousands of classes again. So .mvn/jvm.config makes space for them, and skips their verification. -->
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RequireExplicitNullMarking:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingDefault:ERROR -Xep:UnnecessarilyFullyQualified:ERROR</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- Checks the sources of tests too. They get a folder of their own, or Maven would take unchecked classes for checked ones. -->
-    <profile>
-      <id>lint</id>
-      <properties>
-        <test.classes>checked-test-classes</test.classes>
-      </properties>
-    </profile>
-    <!-- For those who want to run the program now: nothing looks at the sources. In a folder of its own, as Maven would take
-         these classes for checked ones. -->
+    <!-- For ./jangada. With its own directory, other builds do not replace the jars of a running demo. -->
     <profile>
       <id>quick</id>
       <properties>
@@ -692,7 +696,6 @@
               <compilerArgs combine.self="override">
                 <arg>-J${jvm.shortLived}</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </plugin>
         </plugins>
@@ -702,8 +705,6 @@
     <profile>
       <id>thorough</id>
       <properties>
-        <!-- The same classes as in the profile lint. -->
-        <test.classes>checked-test-classes</test.classes>
         <groups>thorough</groups>
         <excludedGroups/>
         <forkCount>1C</forkCount>

@@ -33,7 +33,7 @@ build() {
     if [[ ! -s $class_path_file || -n $(find "${sources[@]}" -newer "$class_path_file" -print -quit) ]]; then
         echo "$program: building…" >&2
         log=$(mktemp)
-        if ! (cd "$root" && mvn -B -q -pl verification/simulation -am -DskipTests -Dspotless.check.skip \
+        if ! (cd "$root" && mvn -B -q -pl verification/simulation -am -DskipTests \
             -Dmdep.outputFile=target/classpath -Dmdep.includeScope=test test-compile dependency:build-classpath) \
             >"$log" 2>&1; then
             cat "$log" >&2

@@ -60,7 +60,8 @@ class GateTest {
         assertThat(leftOut(gate().success())).isEmpty();
 
         shell("echo 1111111111111111111111111111111111111111 >.ci/passed");
-        assertThat(gate().success()).contains("ran .ci/examples", "-Pthorough,packages,browser",
+        assertThat(gate().success()).contains("ran .ci/examples",
+                "-Plint,thorough,packages,browser",
                 "-Dgroups=tlc|program|moves|backups|older-upgrades|" + ALWAYS
                         + "|packages|browser ");
     }
@@ -75,7 +76,7 @@ class GateTest {
 
         assertThat(leftOut(output)).isEqualTo(SUITES);
         assertThat(output).contains("ran .ci/scripts", "/jdk: mvn -B -ntp verify -Plint",
-                "-Pthorough -Dgroups=" + ALWAYS + " ")
+                "-Plint,thorough -Dgroups=" + ALWAYS + " ")
                 .doesNotContain("ran .ci/examples", "ran fresh-seeds");
     }
 
@@ -148,7 +149,7 @@ class GateTest {
         assertThat(ran.output().lines().filter(line -> line.matches(" +\\d+  a\\..*")))
                 .hasSize(20).startsWith("   1204  a.BadIT", "     25  a.Test25")
                 .endsWith("      7  a.Test7");
-        assertThat(ran.output()).doesNotContain("-Pthorough").containsPattern(
+        assertThat(ran.output()).doesNotContain("-Plint,thorough").containsPattern(
                 "\\d+  tools\n +\\d+  scripts\n +\\d+  build and short tests: FAILED\n +\\d+  in all");
     }
 
