@@ -9,6 +9,8 @@ import io.jangada.cli.demo.StatusTable.Row;
 import io.jangada.remote.internal.client.EtcdClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Help.Ansi;
@@ -18,7 +20,8 @@ import picocli.CommandLine.Help.Ansi;
  * and watches the members; the JVM's shutdown hook stops them.
  */
 public final class Demo {
-    private static final long START_MILLIS_MAX = 60_000;
+    private static final long START_STATUS_TIMEOUT_MILLIS = 3_000;
+    private static final long NOTICE_INTERVAL_SECONDS = 20;
     private static final long LOOK_INTERVAL_MILLIS = 500;
     private static final long STATUS_TIMEOUT_MILLIS = 400;
 
@@ -45,29 +48,55 @@ public final class Demo {
             members.add(setup);
         }
         List<String> endpoints = setups.stream().map(MemberSetup::clientEndpoint).toList();
-        try (var client = new EtcdClient(endpoints, STATUS_TIMEOUT_MILLIS)) {
+        try (var client = new EtcdClient(endpoints, START_STATUS_TIMEOUT_MILLIS)) {
             awaitServing(client);
+        }
+        try (var client = new EtcdClient(endpoints, STATUS_TIMEOUT_MILLIS)) {
             var controls = new Controls(members, Trickle.start(members, endpoints));
             explain(endpoints, new DemoConsole(members, controls).open());
             watch(client);
         }
     }
 
+    /** Waits for as long as the members make progress, however slow the machine is. */
     private void awaitServing(EtcdClient client) throws IOException, InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_MILLIS_MAX);
-        while (!look(client).stream().allMatch(Row::serves)) {
-            for (Member member : members.all()) {
-                if (member.state() == State.STOPPED) {
-                    throw new IllegalStateException(
-                            member.name() + " stopped: " + member.lastLogLine());
-                }
+        long startNanos = System.nanoTime();
+        long noticeSeconds = NOTICE_INTERVAL_SECONDS;
+        var progress = new StartProgress();
+        var waiting = new ArrayList<>(setups);
+        while (true) {
+            look(client).stream().filter(Row::serves)
+                    .forEach(row -> waiting.remove(row.member().setup()));
+            if (waiting.isEmpty()) {
+                return;
             }
-            if (System.nanoTime() - end > 0) {
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+            checkProgress(progress, waiting, elapsed);
+            if (elapsed.toSeconds() >= noticeSeconds) {
+                System.out.println("Still waiting for "
+                        + String.join(", ", waiting.stream().map(MemberSetup::name).toList()));
+                noticeSeconds = elapsed.toSeconds() + NOTICE_INTERVAL_SECONDS;
+            }
+            TimeUnit.MILLISECONDS.sleep(200);
+        }
+    }
+
+    private void checkProgress(StartProgress progress, List<MemberSetup> waiting, Duration elapsed)
+            throws IOException {
+        for (Member member : members.all()) {
+            if (member.state() == State.STOPPED) {
                 throw new IllegalStateException(
-                        "the members do not serve after " + START_MILLIS_MAX / 1000
-                                + " s; their logs are in " + folder.toAbsolutePath());
+                        member.name() + " stopped: " + member.lastLogLine());
             }
-            TimeUnit.MILLISECONDS.sleep(100);
+            if (waiting.contains(member.setup())) {
+                progress.observe(member.name(), member.process().cpuTime(),
+                        member.process().logLines(), elapsed);
+            }
+        }
+        if (progress.hasStalled(elapsed)) {
+            throw new IllegalStateException("the members do not serve after "
+                    + StartProgress.STALL.toSeconds() + " s without progress; their logs are in "
+                    + folder.toAbsolutePath());
         }
     }
 
@@ -104,7 +133,7 @@ public final class Demo {
 
                   @|bold %s|@
 
-                There you can send a put, and kill, freeze, cut off and restart a member.
+                There you can send a put, and kill, freeze, partition and restart a member.
 
                 Try, in another terminal:
 

@@ -2,7 +2,6 @@
 package io.jangada.cli.demo;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 
 /**
@@ -24,7 +23,7 @@ record Member(MemberSetup setup, MemberProcess process, State state) {
 
     /** The last line of the member's log. */
     String lastLogLine() throws IOException {
-        List<String> lines = Files.readAllLines(setup.log());
+        List<String> lines = process.logLines();
         return lines.isEmpty() ? "(it logged nothing)" : lines.getLast();
     }
 }

@@ -4,14 +4,25 @@ package io.jangada.cli.demo;
 import io.jangada.server.config.FlagValues;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** One run of a member's process. Thread-safe, as {@link Process} is. */
 final class MemberProcess {
     private final Process process;
+    private final Path log;
+    /** Earlier runs wrote the log up to here. */
+    private final long logStartBytes;
 
-    private MemberProcess(Process process) {
+    private MemberProcess(Process process, Path log, long logStartBytes) {
         this.process = process;
+        this.log = log;
+        this.logStartBytes = logStartBytes;
     }
 
     static MemberProcess start(MemberSetup setup) throws IOException {
@@ -20,13 +31,27 @@ final class MemberProcess {
         FlagValues.removeFrom(builder.environment());
         // Uses only the fast compiler: most demos are over before better code would pay off.
         builder.environment().putIfAbsent("JANGADA_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        long logStartBytes = setup.log().toFile().length();
         Process process = builder.start();
         process.getOutputStream().close();
-        return new MemberProcess(process);
+        return new MemberProcess(process, setup.log(), logStartBytes);
     }
 
     long pid() {
         return process.pid();
+    }
+
+    /** Zero if the operating system does not report it. */
+    Duration cpuTime() {
+        return process.info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+
+    /** The lines that this run has logged. */
+    List<String> logLines() throws IOException {
+        try (var file = Files.newByteChannel(log)) {
+            byte[] bytes = Channels.newInputStream(file.position(logStartBytes)).readAllBytes();
+            return new String(bytes, StandardCharsets.UTF_8).lines().toList();
+        }
     }
 
     /** Runs {@code task} on another thread when the process has ended. */
