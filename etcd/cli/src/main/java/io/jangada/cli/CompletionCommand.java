@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Prints a script that makes a shell complete the program's commands and flags. */
-@Command(name = "completion", description = "Print a shell script that completes commands and flags.", mixinStandardHelpOptions = true)
+@Command(name = "completion", description = "Print a shell completion script.", mixinStandardHelpOptions = true)
 final class CompletionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();

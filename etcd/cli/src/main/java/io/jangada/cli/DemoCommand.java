@@ -13,9 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code jangada demo}: chooses the ports and flags of three members, and runs the {@link Demo} with them. */
-@Command(name = "demo", description = "Run a cluster of three members on this machine, and watch it.", mixinStandardHelpOptions = true)
+@Command(name = "demo", description = "Run a local three-member cluster with the web console.", mixinStandardHelpOptions = true)
 final class DemoCommand implements Callable<Integer> {
-    @Option(names = "--data-dir", paramLabel = "DIR", defaultValue = "jangada-demo", description = "Where the members keep their data and logs (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--data-dir", paramLabel = "DIR", defaultValue = "jangada-demo", description = "Directory for the members' data and logs (default: ${DEFAULT-VALUE}).")
     private Path folder = Path.of("jangada-demo");
 
     @Override

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 @Command(name = "jangada", description = "A replicated key-value store that speaks the etcd v3 API.", synopsisSubcommandLabel = "COMMAND", footer = {
     "",
-    "Flags can also be given in the environment: --data-dir as JANGADA_DATA_DIR or ETCD_DATA_DIR,",
+    "You can also set flags in the environment: --data-dir as JANGADA_DATA_DIR or ETCD_DATA_DIR,",
     "--endpoints and the other shared client flags as JANGADA_ENDPOINTS or ETCDCTL_ENDPOINTS."})
 public final class Main {
     /** The parsed command; picocli creates it. */

@@ -40,7 +40,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
 /** Runs one member until it is asked to stop. It has etcd's flags, in Go's syntax. Exit code 2 means that they are malformed. */
-@Command(name = "server", description = "Run one member of a cluster, with etcd's flags.")
+@Command(name = "server", description = "Run a cluster member. Accepts etcd's flags.")
 final class ServerCommand implements Callable<Integer> {
     private static final Logger LOGGER = LoggerFactory.getLogger(ServerCommand.class);
     private static final int FAILED = 1;

@@ -78,11 +78,12 @@ final class DetailGauges implements RaftObserver {
         members.stream().map(Member::id).filter(id -> id != node.status().memberId())
                 .forEach(id -> {
                     ofFollowers.add(gauge(LAG, id, follower -> (double) follower.lagEntries())
-                            .description("Entries that the follower lacks").register(registry));
+                            .description("Follower lag, in entries").register(registry));
                     ofFollowers.add(
                             gauge(CONTACT, id, follower -> follower.sinceContact().toMillis() / 1e3)
                                     .baseUnit("seconds")
-                                    .description("Time since the leader heard the follower")
+                                    .description(
+                                            "Time since the leader last heard from the follower")
                                     .register(registry));
                 });
     }

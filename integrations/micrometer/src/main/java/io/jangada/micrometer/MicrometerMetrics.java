@@ -54,7 +54,7 @@ public final class MicrometerMetrics implements RaftMetrics {
         this.registry = requireNonNull(registry, "registry");
         this.tags = requireNonNull(tags, "tags");
         this.forces = Timer.builder("jangada.wal.forces").tags(tags)
-                .description("Time to write and force the log").register(registry);
+                .description("WAL write latency, including fsync").register(registry);
         this.written = Counter.builder("jangada.wal.written").tags(tags).baseUnit("bytes")
                 .description("Bytes written to the log").register(registry);
     }
@@ -167,7 +167,7 @@ public final class MicrometerMetrics implements RaftMetrics {
         for (ProposalEnd end : ProposalEnd.values()) {
             proposals.put(end, Timer.builder("jangada.proposals")
                     .tags(own.and("result", end.name().toLowerCase(Locale.ROOT)))
-                    .description("Time from a proposal to its result").register(registry));
+                    .description("Proposal latency").register(registry));
         }
         return new GroupMeters(proposals, registry.counter("jangada.leader.changes", own),
                 registry.counter("jangada.snapshots", own.and("result", "taken")),

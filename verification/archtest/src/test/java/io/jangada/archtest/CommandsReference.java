@@ -19,7 +19,7 @@ final class CommandsReference {
     static String text() {
         CommandLine program = Main.commandLine().setDefaultValueProvider(ignored -> null); // The page must not show this machine's variables.
         return Markdown.section("Flags of all client commands",
-                table(CommandSpec.forAnnotatedObject(new ClientOptions()).args()))
+                list(CommandSpec.forAnnotatedObject(new ClientOptions()).args()))
                 + below(program.getCommandSpec());
     }
 
@@ -28,7 +28,7 @@ final class CommandsReference {
         List<ArgSpec> shared = sharedFlags(commands);
         StringBuilder text = new StringBuilder();
         if (!shared.isEmpty()) {
-            text.append("Each of its commands takes these flags:\n\n").append(table(shared));
+            text.append("Flags for all subcommands:\n\n").append(list(shared));
         }
         commands.forEach(command -> text.append(describe(command, shared)).append(below(command)));
         return text.toString();
@@ -53,12 +53,22 @@ final class CommandsReference {
 
     private static String describe(CommandSpec command, List<ArgSpec> shared) {
         String name = command.qualifiedName().replaceFirst("\\S+ ", "");
-        String aliases = Stream.of(command.aliases()).map(alias -> " Also: `" + alias + "`.")
+        String aliases = Stream.of(command.aliases()).map(alias -> " Alias: `" + alias + "`.")
                 .collect(Collectors.joining());
         return (name.contains(" ") ? "### " : "## ") + name + "\n\n"
                 + description(command) + aliases
                 + "\n\n"
-                + table(arguments(command).stream().filter(one -> !has(shared, one)).toList());
+                + (wrapsTopLevelCommand(command)
+                        ? "Takes the arguments of [%1$s](#%1$s).\n\n".formatted(command.name())
+                        : list(arguments(command).stream().filter(one -> !has(shared, one))
+                                .toList()));
+    }
+
+    /* For example, "trace get" has exactly the arguments of "get". */
+    private static boolean wrapsTopLevelCommand(CommandSpec command) {
+        return subcommands(command.root()).stream()
+                .anyMatch(other -> !other.equals(command) && other.name().equals(command.name())
+                        && list(arguments(other)).equals(list(arguments(command))));
     }
 
     /* A description with indented lines is laid out for a terminal. */
@@ -76,24 +86,24 @@ final class CommandsReference {
     }
 
     private static boolean has(List<ArgSpec> arguments, ArgSpec wanted) {
-        return arguments.stream().map(CommandsReference::row).anyMatch(row(wanted)::equals);
+        return arguments.stream().map(CommandsReference::item).anyMatch(item(wanted)::equals);
     }
 
-    private static String table(List<ArgSpec> arguments) {
+    private static String list(List<ArgSpec> arguments) {
         return arguments.isEmpty()
                 ? ""
-                : Markdown.table(List.of("argument", "meaning"),
-                        arguments.stream().map(CommandsReference::row));
+                : arguments.stream().map(CommandsReference::item)
+                        .collect(Collectors.joining("\n", "", "\n\n"));
     }
 
-    private static List<String> row(ArgSpec argument) {
+    private static String item(ArgSpec argument) {
         String usage = argument instanceof OptionSpec flag
                 ? String.join(", ", flag.names())
                         + (flag.arity().max() == 0 ? "" : "=" + flag.paramLabel())
                 : argument.paramLabel();
         String meaning = String.join(" ", argument.description()).replace(
                 "default: " + System.getProperty("java.io.tmpdir"),
-                "default: the folder for temporary files");
-        return List.of(Markdown.code(usage), Markdown.plain(meaning));
+                "default: the temporary directory");
+        return "- " + Markdown.code(usage) + ": " + Markdown.plain(meaning);
     }
 }

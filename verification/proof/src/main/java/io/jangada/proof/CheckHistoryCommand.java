@@ -22,14 +22,14 @@ import picocli.CommandLine.Parameters;
  * Checks a recorded history (verification/checker/README.md). Prints the verdict and its details on standard output. Exit code 0: passed; 1: violated;
  * 2: the file has no valid history; 3: undecided.
  */
-@Command(name = "check-history", description = "Check a recorded history for linearizability and the guarantees of watches.", mixinStandardHelpOptions = true)
+@Command(name = "check-history", description = "Check a recorded history for linearizability and watch guarantees.", mixinStandardHelpOptions = true)
 final class CheckHistoryCommand implements Callable<Integer> {
     private static final int BAD_FILE = 2;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The history: lines of JSON.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "History file, in JSON Lines format.")
     private Path file = Path.of("");
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Where to write a picture of a violation.")
+    @Option(names = "--html", paramLabel = "FILE", description = "Write a diagram of any violation to this file.")
     private @Nullable Path html;
 
     @Override

@@ -14,9 +14,9 @@ import picocli.CommandLine.Parameters;
  * Replays recorded traces of a Raft core against ours. Standard output has one line for each file, and the counts on the last line.
  * Standard error has the differences. The exit code is 0 only if no file failed.
  */
-@Command(name = "conformance", description = "Run recorded traces of a Raft core against this one.", mixinStandardHelpOptions = true)
+@Command(name = "conformance", description = "Replay recorded Raft traces against Jangada's core.", mixinStandardHelpOptions = true)
 final class ConformanceCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "DIR", description = "The folder of traces: .txt files, in folders named interaction, confchange and quorum.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "Trace directory, with .txt files in the subdirectories interaction, confchange and quorum.")
     private Path folder = Path.of("");
 
     @Override

@@ -9,7 +9,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 
 /** The jangada-proof program, whose commands put clusters to the test. Each says what its exit codes mean. */
-@Command(name = "jangada-proof", description = "Tests clusters of Jangada, and checks what their clients saw.", synopsisSubcommandLabel = "COMMAND")
+@Command(name = "jangada-proof", description = "Test Jangada clusters and check the histories that their clients observe.", synopsisSubcommandLabel = "COMMAND")
 public final class Proof {
     /** In a checkout, the script that runs all programs is called jangada. */
     private static final String NAME = System.getProperty("jangada.program", "jangada-proof");

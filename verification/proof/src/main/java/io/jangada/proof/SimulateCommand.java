@@ -30,55 +30,55 @@ import picocli.CommandLine.Option;
  * the first violation, and figures. Exit code 0: all promises were kept; 1: one was broken; 2: an argument was invalid, or not all required
  * rare points were reached.
  */
-@Command(name = "simulate", description = "Run clusters in virtual time under faults; a seed decides each run.", mixinStandardHelpOptions = true)
+@Command(name = "simulate", description = "Run deterministic cluster simulations with fault injection, in virtual time.", mixinStandardHelpOptions = true)
 final class SimulateCommand implements Callable<Integer> {
     private static final int BAD = 2;
     private static final int SEED_BITS = 40;
     private static final Duration FOR_EVER = Duration.ofDays(10_000);
 
-    @Option(names = "--seed", paramLabel = "SEED", description = "The first seed; a fresh one if none is given.")
+    @Option(names = "--seed", paramLabel = "SEED", description = "First seed (default: random).")
     private @Nullable Long seed;
 
-    @Option(names = "--seeds", paramLabel = "N", description = "How many seeds, one after the other (default: 1, or with --for as many as there is time for).")
+    @Option(names = "--seeds", paramLabel = "N", description = "Number of consecutive seeds (default: 1, or as many as --for allows).")
     private @Nullable Integer seeds;
 
-    @Option(names = "--for", paramLabel = "TIME", description = "Begin no seed after this real time.")
+    @Option(names = "--for", paramLabel = "TIME", description = "Stop starting new seeds after this much real time.")
     private @Nullable String limit;
 
-    @Option(names = "--time", paramLabel = "TIME", description = "How long the faults last, in virtual time (default: 60s).")
+    @Option(names = "--time", paramLabel = "TIME", description = "Duration of fault injection, in virtual time (default: 60s).")
     private String time = "60s";
 
-    @Option(names = "--faults", paramLabel = "FAULTS", description = "The faults to inject, such as crash,partition; all or none (default: all).")
+    @Option(names = "--faults", paramLabel = "FAULTS", description = "Faults to inject: all, none, or a list such as crash,partition (default: all).")
     private String faults = "all";
 
-    @Option(names = "--jobs", paramLabel = "J", description = "How many seeds run at the same time (default: 1).")
+    @Option(names = "--jobs", paramLabel = "J", description = "Number of seeds to run in parallel (default: 1).")
     private int jobs = 1;
 
-    @Option(names = "--voters", paramLabel = "N", description = "How many voters begin; the seed decides if not given.")
+    @Option(names = "--voters", paramLabel = "N", description = "Initial number of voters (default: derived from the seed).")
     private @Nullable Integer voters;
 
-    @Option(names = "--learners", paramLabel = "N", description = "How many learners are added; the seed decides if not given.")
+    @Option(names = "--learners", paramLabel = "N", description = "Number of learners to add (default: derived from the seed).")
     private @Nullable Integer learners;
 
-    @Option(names = "--clients", paramLabel = "N", description = "How many clients; the seed decides if not given.")
+    @Option(names = "--clients", paramLabel = "N", description = "Number of clients (default: derived from the seed).")
     private @Nullable Integer clients;
 
-    @Option(names = "--crowd", paramLabel = "N", description = "How many clients send a request at the same moment, as the threads of one program do; the seed decides if not given.")
+    @Option(names = "--crowd", paramLabel = "N", description = "Number of clients that send simultaneously, like the threads of one application (default: derived from the seed).")
     private @Nullable Integer crowd;
 
-    @Option(names = "--watchers", paramLabel = "N", description = "How many watchers; the seed decides if not given.")
+    @Option(names = "--watchers", paramLabel = "N", description = "Number of watchers (default: derived from the seed).")
     private @Nullable Integer watchers;
 
-    @Option(names = "--rate", paramLabel = "N", description = "How many requests all clients together make in a virtual second; the seed decides if not given.")
+    @Option(names = "--rate", paramLabel = "N", description = "Total requests per virtual second (default: derived from the seed).")
     private @Nullable Integer rate;
 
-    @Option(names = "--tick", paramLabel = "MS", description = "The members' unit of time, and the interval of heartbeats, in virtual milliseconds; the seed decides if not given.")
+    @Option(names = "--tick", paramLabel = "MS", description = "Tick and heartbeat interval, in virtual milliseconds (default: derived from the seed).")
     private @Nullable Integer tick;
 
-    @Option(names = "--shrink", paramLabel = "RUNS", description = "How many runs the search for a smaller scenario may take (default: 60).")
+    @Option(names = "--shrink", paramLabel = "RUNS", description = "Maximum runs for shrinking a failing scenario (default: 60).")
     private int shrinkRuns = 60;
 
-    @Option(names = "--require-marks", description = "Fail unless the run reaches every rare point; for long runs.")
+    @Option(names = "--require-marks", description = "Fail unless the run covers every marked rare code path. Intended for long runs.")
     private boolean requireMarks;
 
     @Override

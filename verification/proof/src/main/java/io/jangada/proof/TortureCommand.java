@@ -29,42 +29,42 @@ import picocli.CommandLine.Option;
  * Runs a cluster of real processes under load and faults, and checks the answers that its clients got (verification/proof/README.md). Exit code 0: all
  * promises were kept; 1: one was broken; 2: an argument was invalid, or the cluster did not start; 3: undecided.
  */
-@Command(name = "torture", description = "Run a cluster under load and faults, and check the answers that its clients got.", mixinStandardHelpOptions = true)
+@Command(name = "torture", description = "Run a cluster under load with fault injection, and check the responses that its clients receive.", mixinStandardHelpOptions = true)
 final class TortureCommand implements Callable<Integer>, IExitCodeExceptionMapper {
     /** The exit code if the test did not run. */
     private static final int NOT_RUN = 2;
 
-    @Option(names = "--members", paramLabel = "N", defaultValue = "3", description = "How many members (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--members", paramLabel = "N", defaultValue = "3", description = "Number of members (default: ${DEFAULT-VALUE}).")
     private int members;
 
-    @Option(names = "--time", paramLabel = "DURATION", defaultValue = "1m", description = "How long the load and the faults last (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--time", paramLabel = "DURATION", defaultValue = "1m", description = "Duration of load and fault injection (default: ${DEFAULT-VALUE}).")
     private String time = "";
 
-    @Option(names = "--faults", paramLabel = "LIST", defaultValue = "kill,pause,partition,delay,drop", description = "kill, kill-all, pause, partition, delay, drop, corrupt, clock, disk, with commas between; empty for none (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--faults", paramLabel = "LIST", defaultValue = "kill,pause,partition,delay,drop", description = "Comma-separated faults: kill, kill-all, pause, partition, delay, drop, corrupt, clock, disk; empty for none (default: ${DEFAULT-VALUE}).")
     private String faults = "";
 
-    @Option(names = "--seed", paramLabel = "N", description = "Decides the requests and the faults (default: a fresh seed).")
+    @Option(names = "--seed", paramLabel = "N", description = "Seed for requests and faults (default: random).")
     private @Nullable Long seed;
 
-    @Option(names = "--clients", paramLabel = "N", defaultValue = "8", description = "How many clients send requests at the same time (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--clients", paramLabel = "N", defaultValue = "8", description = "Number of concurrent clients (default: ${DEFAULT-VALUE}).")
     private int clients;
 
-    @Option(names = "--rate", paramLabel = "N", defaultValue = "300", description = "How many operations a second at most (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", paramLabel = "N", defaultValue = "300", description = "Maximum operations per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--keys", paramLabel = "N", defaultValue = "20", description = "How many keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keys", paramLabel = "N", defaultValue = "20", description = "Number of keys (default: ${DEFAULT-VALUE}).")
     private int keys;
 
-    @Option(names = "--server", paramLabel = "PROGRAM", description = "A server with etcd's flags (default: this program's own).")
+    @Option(names = "--server", paramLabel = "PROGRAM", description = "Server executable that accepts etcd's flags (default: Jangada's own server).")
     private @Nullable Path server;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "An empty folder for data and logs (default: a temporary one, which is deleted if all checks pass).")
+    @Option(names = "--dir", paramLabel = "DIR", description = "Empty directory for data and logs (default: a temporary directory, deleted if all checks pass).")
     private @Nullable Path folder;
 
-    @Option(names = "--history", paramLabel = "FILE", description = "Where to write the history.")
+    @Option(names = "--history", paramLabel = "FILE", description = "Write the history to this file.")
     private @Nullable Path file;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Where to write a picture of a violation.")
+    @Option(names = "--html", paramLabel = "FILE", description = "Write a diagram of any violation to this file.")
     private @Nullable Path html;
 
     @Override

@@ -27,44 +27,44 @@ import picocli.CommandLine.Option;
 public final class ClientOptions {
     private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
 
-    @Option(names = "--endpoints", split = ",", paramLabel = "[https://]HOST:PORT", defaultValue = DEFAULT_ENDPOINT, hidden = true, description = "Members to ask, separated by commas (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--endpoints", split = ",", paramLabel = "[https://]HOST:PORT", defaultValue = DEFAULT_ENDPOINT, hidden = true, description = "Comma-separated member endpoints (default: ${DEFAULT-VALUE}).")
     private List<String> endpoints = List.of();
 
-    @Option(names = "--dial-timeout", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "How long one of several members may take to answer at all; 0 for as long as a request (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--dial-timeout", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "Connection timeout for each of several endpoints; 0 uses the request timeout (default: ${DEFAULT-VALUE}).")
     private Duration dialTimeout = Duration.ofSeconds(2);
 
-    @Option(names = "--command-timeout", paramLabel = "DURATION", defaultValue = "5s", converter = GoDurationConverter.class, hidden = true, description = "How long a request may take (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--command-timeout", paramLabel = "DURATION", defaultValue = "5s", converter = GoDurationConverter.class, hidden = true, description = "Request timeout (default: ${DEFAULT-VALUE}).")
     private Duration commandTimeout = Duration.ofSeconds(5);
 
-    @Option(names = "--keepalive-time", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "The time between pings on a connection in use (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keepalive-time", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "Keepalive ping interval on active connections (default: ${DEFAULT-VALUE}).")
     private Duration keepaliveTime = Duration.ofSeconds(2);
 
-    @Option(names = "--keepalive-timeout", paramLabel = "DURATION", defaultValue = "6s", converter = GoDurationConverter.class, hidden = true, description = "How long to wait for the answer to a ping (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keepalive-timeout", paramLabel = "DURATION", defaultValue = "6s", converter = GoDurationConverter.class, hidden = true, description = "Keepalive ping timeout (default: ${DEFAULT-VALUE}).")
     private Duration keepaliveTimeout = Duration.ofSeconds(6);
 
-    @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", hidden = true, description = "The user; if the password is missing, the command asks for it.")
+    @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", hidden = true, description = "User name. Prompts for a missing password.")
     private String user = "";
 
-    @Option(names = "--password", paramLabel = "PASSWORD", hidden = true, description = "The user's password; --user then has only the name.")
+    @Option(names = "--password", paramLabel = "PASSWORD", hidden = true, description = "Password; --user then takes only the name.")
     private String password = "";
 
     @Option(names = {"-w",
         "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", hidden = true, description = "simple, json, fields, protobuf or table (default: ${DEFAULT-VALUE}).")
     private String format = "simple";
 
-    @Option(names = "--hex", fallbackValue = "true", hidden = true, description = "Keys and values as \\xNN in the simple format, identifiers in hexadecimal in others.")
+    @Option(names = "--hex", fallbackValue = "true", hidden = true, description = "Print keys and values as \\xNN in the simple format, and IDs in hexadecimal in other formats.")
     private boolean hex;
 
-    @Option(names = "--auth-jwt-token", paramLabel = "TOKEN", hidden = true, description = "A token that the user has already, in place of --user.")
+    @Option(names = "--auth-jwt-token", paramLabel = "TOKEN", hidden = true, description = "Authenticate with this token instead of --user.")
     private String token = "";
 
-    @Option(names = "--max-request-bytes", paramLabel = "N", defaultValue = "0", hidden = true, description = "How large a request may be; 0 for 2 MiB (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--max-request-bytes", paramLabel = "N", defaultValue = "0", hidden = true, description = "Maximum request size; 0 means 2 MiB (default: ${DEFAULT-VALUE}).")
     private int requestBytesMax;
 
-    @Option(names = "--max-recv-bytes", paramLabel = "N", defaultValue = "0", hidden = true, description = "How large a response may be; 0 for 2 GiB (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--max-recv-bytes", paramLabel = "N", defaultValue = "0", hidden = true, description = "Maximum response size; 0 means 2 GiB (default: ${DEFAULT-VALUE}).")
     private int responseBytesMax;
 
-    @Option(names = "--debug", fallbackValue = "true", hidden = true, description = "Log what gRPC does to standard error.")
+    @Option(names = "--debug", fallbackValue = "true", hidden = true, description = "Log gRPC activity to standard error.")
     private boolean debug;
 
     @Mixin

@@ -10,22 +10,22 @@ import picocli.CommandLine.Option;
 
 /** The connection to the destination of a mirror or a move. */
 public final class Destination {
-    @Option(names = "--dest-cacert", paramLabel = "FILE", description = "The authorities of the destination's certificates, PEM.")
+    @Option(names = "--dest-cacert", paramLabel = "FILE", description = "CA file for the destination (PEM).")
     private String authority = "";
 
-    @Option(names = "--dest-cert", paramLabel = "FILE", description = "The client's certificate for the destination, PEM.")
+    @Option(names = "--dest-cert", paramLabel = "FILE", description = "Client certificate for the destination (PEM).")
     private String certificate = "";
 
-    @Option(names = "--dest-key", paramLabel = "FILE", description = "Its private key, PEM.")
+    @Option(names = "--dest-key", paramLabel = "FILE", description = "The certificate's private key (PEM).")
     private String key = "";
 
-    @Option(names = "--dest-insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", description = "Use no TLS at the destination unless its endpoint or another flag asks for it (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--dest-insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", description = "Use plaintext unless the destination's endpoint or another flag requires TLS (default: ${DEFAULT-VALUE}).")
     private boolean plainByDefault = true;
 
-    @Option(names = "--dest-user", paramLabel = "NAME[:PASSWORD]", description = "The user at the destination; if the password is missing, the command asks for it.")
+    @Option(names = "--dest-user", paramLabel = "NAME[:PASSWORD]", description = "Destination user name. Prompts for a missing password.")
     private String user = "";
 
-    @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "The password of that user; --dest-user then has only the name.")
+    @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "Destination password; --dest-user then takes only the name.")
     private String password = "";
 
     /**

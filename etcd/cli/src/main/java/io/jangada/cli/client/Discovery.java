@@ -13,10 +13,10 @@ import picocli.CommandLine.Option;
 /** Finds the members by the SRV records of a domain. */
 public final class Discovery {
     @Option(names = {"-d",
-        "--discovery-srv"}, paramLabel = "DOMAIN", hidden = true, description = "Find the endpoints in the SRV records of this domain instead of --endpoints.")
+        "--discovery-srv"}, paramLabel = "DOMAIN", hidden = true, description = "Use this domain's SRV records instead of --endpoints.")
     private String domain = "";
 
-    @Option(names = "--discovery-srv-name", paramLabel = "SUFFIX", hidden = true, description = "A suffix of the records' names.")
+    @Option(names = "--discovery-srv-name", paramLabel = "SUFFIX", hidden = true, description = "Suffix of the SRV record names.")
     private String suffix = "";
 
     @Option(names = "--insecure-discovery", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Also accept SRV records of members without TLS (default: ${DEFAULT-VALUE}).")

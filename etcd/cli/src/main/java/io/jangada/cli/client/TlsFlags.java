@@ -7,19 +7,19 @@ import picocli.CommandLine.Option;
 
 /** etcdctl's flags for TLS. */
 final class TlsFlags {
-    @Option(names = "--cacert", paramLabel = "FILE", hidden = true, description = "The authorities of the members' certificates, PEM (default: those that the operating system trusts).")
+    @Option(names = "--cacert", paramLabel = "FILE", hidden = true, description = "CA file for verifying members (PEM; default: the operating system's CAs).")
     private String authority = "";
 
-    @Option(names = "--cert", paramLabel = "FILE", hidden = true, description = "The client's certificate, PEM.")
+    @Option(names = "--cert", paramLabel = "FILE", hidden = true, description = "Client certificate for mTLS (PEM).")
     private String certificate = "";
 
-    @Option(names = "--key", paramLabel = "FILE", hidden = true, description = "Its private key, PEM.")
+    @Option(names = "--key", paramLabel = "FILE", hidden = true, description = "The certificate's private key (PEM).")
     private String key = "";
 
-    @Option(names = "--insecure-skip-tls-verify", fallbackValue = "true", hidden = true, description = "Accept every certificate: for tests only.")
+    @Option(names = "--insecure-skip-tls-verify", fallbackValue = "true", hidden = true, description = "Skip certificate verification. For tests only.")
     private boolean takesEveryone;
 
-    @Option(names = "--insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Use no TLS unless an endpoint or another flag asks for it (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", hidden = true, description = "Use plaintext unless an endpoint or another flag requires TLS (default: ${DEFAULT-VALUE}).")
     private boolean plainByDefault = true;
 
     private @Nullable ClientTls settings;

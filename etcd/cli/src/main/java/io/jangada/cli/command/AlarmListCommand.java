@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Lists the raised alarms. */
-@Command(name = "list", description = "List the alarms that are raised.", mixinStandardHelpOptions = true)
+@Command(name = "list", description = "List active alarms.", mixinStandardHelpOptions = true)
 final class AlarmListCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

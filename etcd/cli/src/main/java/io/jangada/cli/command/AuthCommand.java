@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands for authentication. */
-@Command(name = "auth", description = "Turn authentication on or off.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "auth", description = "Enable or disable authentication.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
     AuthEnableCommand.class,
     AuthDisableCommand.class,
     AuthStatusCommand.class})

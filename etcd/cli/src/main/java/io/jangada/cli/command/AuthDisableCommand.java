@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Turns authentication off. */
-@Command(name = "disable", description = "Turn authentication off: every client may do everything.", mixinStandardHelpOptions = true)
+@Command(name = "disable", description = "Disable authentication. Every client gets full access.", mixinStandardHelpOptions = true)
 final class AuthDisableCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Turns authentication on. */
-@Command(name = "enable", description = "Turn authentication on. The user root gets the role root if it lacks it.", mixinStandardHelpOptions = true)
+@Command(name = "enable", description = "Enable authentication, and grant user root the root role if necessary.", mixinStandardHelpOptions = true)
 final class AuthEnableCommand implements Callable<Integer> {
     private static final String ROOT = "root";
     private static final String ROOT_HAS_NO_ROLE = "etcdserver: root user does not have root role";

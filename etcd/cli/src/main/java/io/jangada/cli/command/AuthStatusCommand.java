@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Prints whether authentication is on. */
-@Command(name = "status", description = "Print whether authentication is on.", mixinStandardHelpOptions = true)
+@Command(name = "status", description = "Print whether authentication is enabled.", mixinStandardHelpOptions = true)
 final class AuthStatusCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -13,12 +13,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Undoes the import of etcd's data directory. */
-@Command(name = "back-to-etcd", description = "Give a stopped member's data directory back to etcd, as it was before the import. etcd lacks all writes since then. Deletes nothing.", mixinStandardHelpOptions = true)
+@Command(name = "back-to-etcd", description = "Roll a stopped member's data directory back to etcd's state before the import. etcd will lack all later writes. Deletes nothing.", mixinStandardHelpOptions = true)
 public final class BackToEtcdCommand implements Callable<Integer> {
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", required = true, description = "The data directory of a stopped member.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", required = true, description = "A stopped member's data directory.")
     private String dataDir = "";
 
-    @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "The member's --wal-dir, if it has one.")
+    @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "The member's --wal-dir, if any.")
     private String walDir = "";
 
     @Override

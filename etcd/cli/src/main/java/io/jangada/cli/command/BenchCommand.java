@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures a cluster under load. Failed requests are part of the result, and do not change the exit code. */
-@Command(name = "bench", description = "Measure throughput and latency of any etcd v3 cluster. Its writes stay in the history until a compaction.", mixinStandardHelpOptions = true, sortOptions = false)
+@Command(name = "bench", description = "Measure the throughput and latency of any etcd v3 cluster. The writes stay in the history until compaction.", mixinStandardHelpOptions = true, sortOptions = false)
 public final class BenchCommand implements Callable<Integer> {
     /** The members that receive the requests. */
     private enum Target {
@@ -43,19 +43,19 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--target", paramLabel = "MEMBERS", defaultValue = "all", description = "all endpoints (default), or only the leader.")
     private String target = "";
 
-    @Option(names = "--await", paramLabel = "SECONDS", defaultValue = "10", description = "How long to wait until all endpoints serve (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--await", paramLabel = "SECONDS", defaultValue = "10", description = "Timeout for all endpoints to become available (default: ${DEFAULT-VALUE}).")
     private int awaitSeconds;
 
-    @Option(names = "--keep-keys", description = "Overwrite keys that exist, and leave the keys afterwards. By default the prefix must be empty, and is emptied.")
+    @Option(names = "--keep-keys", description = "Overwrite existing keys and keep them afterwards. By default, the prefix must be empty and is cleaned up.")
     private boolean keepsKeys;
 
-    @Option(names = "--no-preload", description = "Do not put every key once before a run that reads.")
+    @Option(names = "--no-preload", description = "Do not write the keys before a read benchmark.")
     private boolean skipsPreload;
 
-    @Option(names = "--plot", paramLabel = "FILE", description = "Write an HTML page that plots latency against throughput.")
+    @Option(names = "--plot", paramLabel = "FILE", description = "Write an HTML plot of latency against throughput.")
     private @Nullable Path plot;
 
-    @Option(names = "--json", description = "Print a line of JSON for each run, as -w json does.")
+    @Option(names = "--json", description = "Print one JSON line per run, like -w json.")
     private boolean printsJson;
 
     @Override

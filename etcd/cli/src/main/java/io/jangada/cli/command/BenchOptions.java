@@ -31,52 +31,52 @@ final class BenchOptions {
     @Option(names = "--operation", hidden = true)
     private String operationFlag = "put";
 
-    @Option(names = "--clients", split = ",", paramLabel = "N", defaultValue = "64", description = "Clients with one open request each; one run for each number (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--clients", split = ",", paramLabel = "N", defaultValue = "64", description = "Concurrent clients, each with one request in flight; one run per value (default: ${DEFAULT-VALUE}).")
     private List<Integer> clientCounts = List.of();
 
-    @Option(names = "--rate", split = ",", paramLabel = "N", defaultValue = "0", description = "Requests a second, in place of --clients; one run for each number. Latency counts from the time at which a request was due.")
+    @Option(names = "--rate", split = ",", paramLabel = "N", defaultValue = "0", description = "Requests per second, instead of --clients; one run per value. Latency counts from each request's scheduled time.")
     private List<Double> rates = List.of();
 
-    @Option(names = "--in-flight", paramLabel = "N", defaultValue = "10000", description = "With --rate: the most open requests (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--in-flight", paramLabel = "N", defaultValue = "10000", description = "Maximum requests in flight with --rate (default: ${DEFAULT-VALUE}).")
     private int inFlightMax;
 
-    @Option(names = "--duration", paramLabel = "SECONDS", defaultValue = "10", description = "The measured time of a run (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--duration", paramLabel = "SECONDS", defaultValue = "10", description = "Measurement time per run (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "3", description = "The time before it (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", paramLabel = "SECONDS", defaultValue = "3", description = "Warm-up time per run (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
-    @Option(names = "--value-bytes", paramLabel = "N", defaultValue = "256", description = "The size of a value (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--value-bytes", paramLabel = "N", defaultValue = "256", description = "Value size (default: ${DEFAULT-VALUE}).")
     private int valueBytes;
 
-    @Option(names = "--keys", paramLabel = "N", defaultValue = "10000", description = "The number of keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keys", paramLabel = "N", defaultValue = "10000", description = "Number of keys (default: ${DEFAULT-VALUE}).")
     private long keyCount;
 
     @Option(names = "--key-order", paramLabel = "ORDER", defaultValue = "random", description = "random (default) or sequential.")
     private String keyOrder = "";
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/jangada-bench/", description = "The prefix of the keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/jangada-bench/", description = "Key prefix (default: ${DEFAULT-VALUE}).")
     private String prefix = "";
 
-    @Option(names = "--read-percent", paramLabel = "N", defaultValue = "90", description = "For mixed: the share of the ranges (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--read-percent", paramLabel = "N", defaultValue = "90", description = "Percentage of reads for mixed (default: ${DEFAULT-VALUE}).")
     private int readPercent;
 
-    @Option(names = "--watchers", paramLabel = "N", defaultValue = "100", description = "For watch: watchers of all keys. The report counts their events (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--watchers", paramLabel = "N", defaultValue = "100", description = "Number of watchers for watch, each on all keys. The report counts their events (default: ${DEFAULT-VALUE}).")
     private int watcherCount;
 
-    @Option(names = "--deadline", paramLabel = "MILLISECONDS", defaultValue = "0", description = "The time for a request; 0 (default) for no limit.")
+    @Option(names = "--deadline", paramLabel = "MILLISECONDS", defaultValue = "0", description = "Request timeout; 0 (default) disables it.")
     private long deadlineMillis;
 
-    @Option(names = "--connections", paramLabel = "N", defaultValue = "0", description = "0 (default) for about eight, the same number for each endpoint.")
+    @Option(names = "--connections", paramLabel = "N", defaultValue = "0", description = "Number of connections; 0 (default) spreads about eight evenly across the endpoints.")
     private int connectionCount;
 
-    @Option(names = "--threads", paramLabel = "N", defaultValue = "1", description = "This program's event loops; a large cluster needs more (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--threads", paramLabel = "N", defaultValue = "1", description = "Client event loops; large clusters need more (default: ${DEFAULT-VALUE}).")
     private int threadCount;
 
-    @Option(names = "--pids", split = ",", paramLabel = "PID", description = "Server processes on this Linux machine, to report their processor time and memory.")
+    @Option(names = "--pids", split = ",", paramLabel = "PID", description = "Report the CPU time and memory usage of these local server processes (Linux).")
     private List<Long> pids = List.of();
 
-    @Option(names = "--seed", paramLabel = "N", defaultValue = "1", description = "Of keys and values (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seed", paramLabel = "N", defaultValue = "1", description = "Random seed for keys and values (default: ${DEFAULT-VALUE}).")
     private long seed;
 
     String prefix() {

@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands that put a cluster under load. */
-@Command(name = "check", description = "Put a cluster under load, and check how it copes.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "check", description = "Run a load test.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
     CheckPerfCommand.class,
     CheckDatascaleCommand.class})
 public final class CheckCommand {}

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Writes many keys, and prints how much memory the server at the first endpoint needs for them. */
-@Command(name = "datascale", description = "Write many keys, and print how much memory the first endpoint needs for them. The endpoint must not use TLS.", mixinStandardHelpOptions = true)
+@Command(name = "datascale", description = "Write many keys and print their memory usage on the first endpoint, which must not use TLS.", mixinStandardHelpOptions = true)
 final class CheckDatascaleCommand implements Callable<Integer> {
     private static final String MEMORY = "process_resident_memory_bytes ";
     private static final int KEY_BYTES = 512;
@@ -28,7 +28,7 @@ final class CheckDatascaleCommand implements Callable<Integer> {
     @Mixin
     private CheckedLoad load = new CheckedLoad();
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/etcdctl-check-datascale/", description = "The prefix of the test's keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/etcdctl-check-datascale/", description = "Key prefix (default: ${DEFAULT-VALUE}).")
     private String prefix = "";
 
     @Override

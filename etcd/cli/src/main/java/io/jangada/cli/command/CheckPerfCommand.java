@@ -27,7 +27,7 @@ final class CheckPerfCommand implements Callable<Integer> {
     @Mixin
     private CheckedLoad load = new CheckedLoad();
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/etcdctl-check-perf/", description = "The prefix of the test's keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/etcdctl-check-perf/", description = "Key prefix (default: ${DEFAULT-VALUE}).")
     private String prefix = "";
 
     @Override

@@ -21,13 +21,13 @@ final class CheckedLoad {
         SMALL, MEDIUM, LARGE, EXTRA_LARGE
     }
 
-    @Option(names = "--load", paramLabel = "s|m|l|xl", defaultValue = "s", description = "The load: small, medium, large or xLarge (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--load", paramLabel = "s|m|l|xl", defaultValue = "s", description = "Workload: small, medium, large or xLarge (default: ${DEFAULT-VALUE}).")
     private String load = "s";
 
     @Option(names = "--auto-compact", description = "Compact the cluster's history afterwards.")
     private boolean compact;
 
-    @Option(names = "--auto-defrag", description = "Defragment the endpoints' storage afterwards.")
+    @Option(names = "--auto-defrag", description = "Defragment the endpoints afterwards.")
     private boolean defragment;
 
     /**

@@ -18,10 +18,10 @@ public final class CompactionCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--physical", description = "Wait until the old revisions are gone from the disk.")
+    @Option(names = "--physical", description = "Wait until old revisions are removed from disk.")
     private boolean physical;
 
-    @Parameters(paramLabel = "REVISION", arity = "0..*", description = "The oldest state that stays readable.")
+    @Parameters(paramLabel = "REVISION", arity = "0..*", description = "Oldest revision to keep.")
     private List<String> arguments = List.of();
 
     @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Defragments the storage of members. */
-@Command(name = "defrag", description = "Free the unused space in the storage of each endpoint, or of a stopped member.", mixinStandardHelpOptions = true)
+@Command(name = "defrag", description = "Reclaim unused disk space on each endpoint, or on a stopped member.", mixinStandardHelpOptions = true)
 public final class DefragCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
@@ -30,7 +30,7 @@ public final class DefragCommand implements Callable<Integer> {
     @Mixin
     private EndpointChoice choice = new EndpointChoice();
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "The data directory of a stopped member; the command then uses no endpoint.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Defragment this stopped member instead of the endpoints.")
     private String dataDir = "";
 
     @Option(names = "--timeout", hidden = true, description = "See hashkv.")

@@ -14,19 +14,19 @@ import picocli.CommandLine.Parameters;
 /** The arguments of a deletion, on the command line and in a transaction. */
 @Command(name = "del")
 final class DelArguments implements TxnOperation {
-    @Option(names = "--prefix", description = "All keys that begin with KEY.")
+    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
     private boolean prefix;
 
     @Option(names = "--from-key", description = "KEY and all keys after it.")
     private boolean fromKey;
 
-    @Option(names = "--range", description = "Confirm that you mean a range; without it, the command waits 2 seconds so that you can stop it.")
+    @Option(names = "--range", description = "Confirm a range deletion. Otherwise the command gives you 2 seconds to cancel.")
     private boolean range;
 
     @Option(names = "--prev-kv", description = "Print the deleted keys and values.")
     private boolean previous;
 
-    @Parameters(paramLabel = "KEY [RANGE_END]", arity = "0..*", description = "The key, or all keys from KEY up to RANGE_END.")
+    @Parameters(paramLabel = "KEY [RANGE_END]", arity = "0..*", description = "A key or key range.")
     private List<String> arguments = List.of();
 
     /**

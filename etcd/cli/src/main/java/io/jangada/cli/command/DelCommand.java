@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Deletes keys. */
-@Command(name = "del", description = "Delete a key, or several.", mixinStandardHelpOptions = true)
+@Command(name = "del", description = "Delete keys.", mixinStandardHelpOptions = true)
 public final class DelCommand implements Callable<Integer> {
     private static final long SECOND_THOUGHTS_MILLIS = 2_000;
 

@@ -14,14 +14,14 @@ import picocli.CommandLine.Mixin;
 
 /** Checks a running cluster. {@code doctor server} has the flags of a member, so the program handles it beside {@code server}. */
 @Command(name = "doctor", description = {
-    "Check a cluster, or a member before it starts, and say what to do.",
+    "Diagnose a cluster, or a member before it starts, and suggest fixes.",
     "",
     "jangada doctor               the cluster: quorum, peers, lag, disks, space, alarms,",
     "                             certificates, pauses, versions, load, clocks",
     "jangada doctor server FLAGS  this machine, for a member with these flags and variables:",
     "                             data, disk, clock, open files, ports, names, certificates, cluster",
     "",
-    "Exit code: 0 if all is well, 1 for a problem, 3 for warnings only."}, mixinStandardHelpOptions = true)
+    "Exit code: 0 if healthy, 1 for a problem, 3 for warnings only."}, mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

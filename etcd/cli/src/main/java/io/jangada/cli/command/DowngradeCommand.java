@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands for downgrades. */
-@Command(name = "downgrade", description = "Ask the cluster to run at an older version of etcd.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "downgrade", description = "Request a downgrade to an older etcd version.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
     DowngradeValidateCommand.class,
     DowngradeEnableCommand.class,
     DowngradeCancelCommand.class})

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Starts a downgrade. */
-@Command(name = "enable", description = "Begin a downgrade to a version.", mixinStandardHelpOptions = true)
+@Command(name = "enable", description = "Start a downgrade.", mixinStandardHelpOptions = true)
 final class DowngradeEnableCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Asks whether the cluster can be downgraded to a version. */
-@Command(name = "validate", description = "Check whether the cluster can run at a version.", mixinStandardHelpOptions = true)
+@Command(name = "validate", description = "Check whether a downgrade is possible.", mixinStandardHelpOptions = true)
 final class DowngradeValidateCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

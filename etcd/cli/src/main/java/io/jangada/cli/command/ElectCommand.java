@@ -24,17 +24,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Takes part in an election, or observes one. */
-@Command(name = "elect", description = "Campaign, and lead until Ctrl-C; or watch who leads.", mixinStandardHelpOptions = true)
+@Command(name = "elect", description = "Campaign in an election and lead until Ctrl-C, or observe the election.", mixinStandardHelpOptions = true)
 public final class ElectCommand implements Callable<Integer> {
     private static final long TTL_SECONDS = 60;
 
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = {"-l", "--listen"}, description = "Only watch who leads.")
+    @Option(names = {"-l", "--listen"}, description = "Only observe the election.")
     private boolean listen;
 
-    @Parameters(paramLabel = "NAME [PROPOSAL]", arity = "0..*", description = "The election, and the value that the leader publishes.")
+    @Parameters(paramLabel = "NAME [PROPOSAL]", arity = "0..*", description = "Election name, and the value to publish as leader.")
     private List<String> arguments = List.of();
 
     @Override

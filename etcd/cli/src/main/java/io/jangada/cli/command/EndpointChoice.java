@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** The flag {@code --cluster}: decides which endpoints a command asks. */
 final class EndpointChoice {
-    @Option(names = "--cluster", description = "Use the endpoints of all members instead of --endpoints.")
+    @Option(names = "--cluster", description = "Use all members instead of --endpoints.")
     private boolean cluster;
 
     /** A question to one endpoint. */

@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands for endpoints. */
-@Command(name = "endpoint", description = "Ask each endpoint about itself.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "endpoint", description = "Inspect endpoints.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
     EndpointHealthCommand.class,
     EndpointStatusCommand.class,
     EndpointHashKvCommand.class})

@@ -14,12 +14,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Prints each endpoint's hash of keys and values. */
-@Command(name = "hashkv", description = "Print each endpoint's hash of keys and values.", mixinStandardHelpOptions = true)
+@Command(name = "hashkv", description = "Print each endpoint's key-value hash.", mixinStandardHelpOptions = true)
 final class EndpointHashKvCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Up to this revision; 0 for the newest (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Last revision to hash; 0 means the latest (default: ${DEFAULT-VALUE}).")
     private long revision;
 
     @Mixin

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Prints whether each endpoint is healthy. */
-@Command(name = "health", description = "Check whether each endpoint is healthy.", mixinStandardHelpOptions = true)
+@Command(name = "health", description = "Check each endpoint's health.", mixinStandardHelpOptions = true)
 public final class EndpointHealthCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -9,7 +9,7 @@ final class FileOptions {
         "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", description = "simple, json, fields or table (default: ${DEFAULT-VALUE}).")
     private String format = "simple";
 
-    @Option(names = "--timeout", paramLabel = "DURATION", description = "Has no effect: the command fails at once if another process uses the files.")
+    @Option(names = "--timeout", paramLabel = "DURATION", description = "Ignored: the command fails immediately if the files are in use.")
     private String unusedTimeout = "";
 
     String format() {

@@ -19,13 +19,13 @@ import picocli.CommandLine.Parameters;
 /** The arguments of a get, on the command line and in a transaction. */
 @Command(name = "get")
 final class GetArguments implements TxnOperation {
-    @Option(names = "--prefix", description = "All keys that begin with KEY.")
+    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
     private boolean prefix;
 
     @Option(names = "--from-key", description = "KEY and all keys after it.")
     private boolean fromKey;
 
-    @Option(names = "--limit", paramLabel = "N", defaultValue = "0", description = "At most N keys; 0 for all (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--limit", paramLabel = "N", defaultValue = "0", description = "Maximum number of keys; 0 means unlimited (default: ${DEFAULT-VALUE}).")
     private long limit;
 
     @Option(names = "--order", paramLabel = "ORDER", defaultValue = "", description = "ASCEND or DESCEND (default: ASCEND).")
@@ -34,19 +34,19 @@ final class GetArguments implements TxnOperation {
     @Option(names = "--sort-by", paramLabel = "TARGET", defaultValue = "", description = "CREATE, KEY, MODIFY, VALUE or VERSION (default: KEY).")
     private String sortBy = "";
 
-    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "The state to read; 0 for the newest (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Revision to read; 0 means the latest (default: ${DEFAULT-VALUE}).")
     private long revision;
 
-    @Option(names = "--keys-only", description = "Print no values.")
+    @Option(names = "--keys-only", description = "Print only keys.")
     private boolean keysOnly;
 
-    @Option(names = "--count-only", description = "Print only the number of keys; with --write-out=fields or json only.")
+    @Option(names = "--count-only", description = "Print only the key count. Requires --write-out=fields or json.")
     private boolean countOnly;
 
-    @Option(names = "--print-value-only", description = "Print no keys; with --write-out=simple only.")
+    @Option(names = "--print-value-only", description = "Print only values. Requires --write-out=simple.")
     private boolean valuesOnly;
 
-    @Option(names = "--stream", description = "Have the server send the keys part by part.")
+    @Option(names = "--stream", description = "Stream the response in chunks.")
     private boolean streams;
 
     @Mixin
@@ -55,7 +55,7 @@ final class GetArguments implements TxnOperation {
     @Mixin
     private RevisionFilter filter = new RevisionFilter();
 
-    @Parameters(paramLabel = "KEY [RANGE_END]", arity = "0..*", description = "The key, or all keys from KEY up to RANGE_END.")
+    @Parameters(paramLabel = "KEY [RANGE_END]", arity = "0..*", description = "A key or key range.")
     private List<String> arguments = List.of();
 
     /** Takes the flags from {@code plain}. */

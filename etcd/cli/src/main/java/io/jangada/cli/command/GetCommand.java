@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Reads keys. */
-@Command(name = "get", description = "Get a key, or several.", mixinStandardHelpOptions = true)
+@Command(name = "get", description = "Read keys.", mixinStandardHelpOptions = true)
 public final class GetCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -16,15 +16,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Prints the hash of a snapshot's keys and values, which can be compared with the members' hashes. */
-@Command(name = "hashkv", description = "Print the hash of a snapshot's history, as \"endpoint hashkv\" does for members.", mixinStandardHelpOptions = true)
+@Command(name = "hashkv", description = "Hash a snapshot's history, like \"endpoint hashkv\".", mixinStandardHelpOptions = true)
 public final class HashKvCommand implements Callable<Integer> {
     @Mixin
     private FileOptions files = new FileOptions();
 
-    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Up to this revision; 0 for the newest (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Last revision to hash; 0 means the latest (default: ${DEFAULT-VALUE}).")
     private long revision;
 
-    @Parameters(paramLabel = "FILE", arity = "0..*", description = "The snapshot.")
+    @Parameters(paramLabel = "FILE", arity = "0..*", description = "Snapshot file.")
     private List<Path> paths = List.of();
 
     @Override

@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands for leases. */
-@Command(name = "lease", description = "Manage leases, whose keys expire unless a client renews them.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "lease", description = "Manage leases. Keys expire with their lease.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
     LeaseGrantCommand.class,
     LeaseRevokeCommand.class,
     LeaseTimeToLiveCommand.class,

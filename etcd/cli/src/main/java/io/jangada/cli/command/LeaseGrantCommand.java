@@ -20,7 +20,7 @@ final class LeaseGrantCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "SECONDS", arity = "0..*", description = "How long it lives without a renewal.")
+    @Parameters(paramLabel = "SECONDS", arity = "0..*", description = "Time to live (TTL).")
     private List<String> arguments = List.of();
 
     @Override

@@ -17,15 +17,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Renews a lease until it ends. */
-@Command(name = "keep-alive", description = "Keep a lease alive until it is revoked or Ctrl-C.", mixinStandardHelpOptions = true)
+@Command(name = "keep-alive", description = "Renew a lease until Ctrl-C or revocation.", mixinStandardHelpOptions = true)
 final class LeaseKeepAliveCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--once", description = "Renew the lease once, and exit.")
+    @Option(names = "--once", description = "Renew once and exit.")
     private boolean once;
 
-    @Parameters(paramLabel = "ID", arity = "0..*", description = "The lease, in hexadecimal.")
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "Hexadecimal lease ID.")
     private List<String> arguments = List.of();
 
     @Override

@@ -17,12 +17,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Revokes a lease. */
-@Command(name = "revoke", description = "Revoke a lease, and delete its keys.", mixinStandardHelpOptions = true)
+@Command(name = "revoke", description = "Revoke a lease and delete its keys.", mixinStandardHelpOptions = true)
 final class LeaseRevokeCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "ID", arity = "0..*", description = "The lease, in hexadecimal.")
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "Hexadecimal lease ID.")
     private List<String> arguments = List.of();
 
     @Override

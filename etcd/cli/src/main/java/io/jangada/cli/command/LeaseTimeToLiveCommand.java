@@ -13,15 +13,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Prints how many seconds a lease has left. */
-@Command(name = "timetolive", description = "Print the time that a lease has left.", mixinStandardHelpOptions = true)
+@Command(name = "timetolive", description = "Print a lease's remaining TTL.", mixinStandardHelpOptions = true)
 final class LeaseTimeToLiveCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--keys", description = "Also print its keys.")
+    @Option(names = "--keys", description = "Also print attached keys.")
     private boolean keys;
 
-    @Parameters(paramLabel = "ID", arity = "0..*", description = "The lease, in hexadecimal.")
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "Hexadecimal lease ID.")
     private List<String> arguments = List.of();
 
     @Override

@@ -27,10 +27,10 @@ public final class LockCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", defaultValue = "10", description = "How long the lock stays after its holder stops renewing it (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--ttl", paramLabel = "SECONDS", defaultValue = "10", description = "TTL of the lock's lease (default: ${DEFAULT-VALUE}).")
     private long ttlSeconds;
 
-    @Parameters(paramLabel = "NAME [-- COMMAND...]", arity = "0..*", description = "The lock, and what to run while it is held.")
+    @Parameters(paramLabel = "NAME [-- COMMAND...]", arity = "0..*", description = "Lock name, and the command to run.")
     private List<String> arguments = List.of();
 
     @Override

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Copies keys to another cluster, and then copies each change. */
-@Command(name = "make-mirror", description = "Copy keys to another cluster, then copy each change until Ctrl-C.", mixinStandardHelpOptions = true)
+@Command(name = "make-mirror", description = "Mirror keys and their changes to another cluster until Ctrl-C.", mixinStandardHelpOptions = true)
 public final class MakeMirrorCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
@@ -28,19 +28,19 @@ public final class MakeMirrorCommand implements Callable<Integer> {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Copy only keys with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--dest-prefix", paramLabel = "PREFIX", description = "The prefix at the destination (default: the same).")
+    @Option(names = "--dest-prefix", paramLabel = "PREFIX", description = "Destination prefix (default: unchanged).")
     private String destinationPrefix = "";
 
     @Option(names = "--no-dest-prefix", description = "Remove the prefix at the destination.")
     private boolean withoutPrefix;
 
-    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Copy only changes from this revision on; 0 for all keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Copy only changes starting at this revision; 0 copies all keys (default: ${DEFAULT-VALUE}).")
     private long revision;
 
-    @Option(names = "--max-txn-ops", paramLabel = "N", defaultValue = "128", description = "The most changes in one transaction at the destination (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--max-txn-ops", paramLabel = "N", defaultValue = "128", description = "Maximum operations per destination transaction (default: ${DEFAULT-VALUE}).")
     private int operationsMax;
 
-    @Parameters(paramLabel = "DESTINATION", arity = "0..*", description = "An endpoint of the other cluster.")
+    @Parameters(paramLabel = "DESTINATION", arity = "0..*", description = "Destination endpoint.")
     private List<String> arguments = List.of();
 
     @Override

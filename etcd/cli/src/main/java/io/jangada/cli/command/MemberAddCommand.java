@@ -21,13 +21,13 @@ final class MemberAddCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "The URLs at which the other members reach it, separated by commas.")
+    @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "Comma-separated peer URLs.")
     private List<String> peerUrls = List.of();
 
-    @Option(names = "--learner", description = "Add a learner, which does not vote until you promote it.")
+    @Option(names = "--learner", description = "Add a non-voting learner.")
     private boolean learner;
 
-    @Parameters(paramLabel = "NAME", arity = "0..*", description = "The member's name.")
+    @Parameters(paramLabel = "NAME", arity = "0..*", description = "Member name.")
     private List<String> arguments = List.of();
 
     @Override

@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands for members. */
-@Command(name = "member", description = "Manage the cluster's members.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "member", description = "Manage cluster membership.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
     MemberAddCommand.class,
     MemberRemoveCommand.class,
     MemberUpdateCommand.class,

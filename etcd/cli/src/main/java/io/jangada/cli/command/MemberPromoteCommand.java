@@ -13,12 +13,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Promotes a learner to a voting member. */
-@Command(name = "promote", description = "Promote a learner that has caught up to a voter.", mixinStandardHelpOptions = true)
+@Command(name = "promote", description = "Promote a caught-up learner to voter.", mixinStandardHelpOptions = true)
 final class MemberPromoteCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "ID", arity = "0..*", description = "The member, in hexadecimal.")
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "Hexadecimal member ID.")
     private List<String> arguments = List.of();
 
     @Override

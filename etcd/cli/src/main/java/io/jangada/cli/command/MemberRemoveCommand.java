@@ -18,7 +18,7 @@ final class MemberRemoveCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "ID", arity = "0..*", description = "The member, in hexadecimal.")
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "Hexadecimal member ID.")
     private List<String> arguments = List.of();
 
     @Override

@@ -15,15 +15,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Changes the peer URLs of a member. */
-@Command(name = "update", description = "Change the peer URLs of a member.", mixinStandardHelpOptions = true)
+@Command(name = "update", description = "Change a member's peer URLs.", mixinStandardHelpOptions = true)
 final class MemberUpdateCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "The URLs at which the other members reach it, separated by commas.")
+    @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "Comma-separated peer URLs.")
     private List<String> peerUrls = List.of();
 
-    @Parameters(paramLabel = "ID", arity = "0..*", description = "The member, in hexadecimal.")
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "Hexadecimal member ID.")
     private List<String> arguments = List.of();
 
     @Override

@@ -25,16 +25,16 @@ import picocli.CommandLine.Spec;
  * Checks the arguments of etcdutl's {@code migrate}, which converts data between the formats of etcd's versions. Jangada has a format of
  * its own, so there is nothing to convert. The commands below this one move a running cluster.
  */
-@Command(name = "migrate", description = "Move a running cluster to another one. Without a command: check that a data directory suits a version of etcd.", subcommands = {
+@Command(name = "migrate", description = "Migrate a running cluster. Without a subcommand, check a data directory's compatibility with an etcd version.", subcommands = {
     MigrateCheckCommand.class, MigrateFollowCommand.class,
     MigrateSwitchCommand.class}, mixinStandardHelpOptions = true)
 public final class MigrateCommand implements Callable<Integer> {
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+");
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", description = "The data directory of a stopped member.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", description = "A stopped member's data directory.")
     private String dataDir = "";
 
-    @Option(names = "--target-version", paramLabel = "X.Y", description = "The version of etcd.")
+    @Option(names = "--target-version", paramLabel = "X.Y", description = "The etcd version.")
     private String target = "";
 
     @Option(names = "--force", hidden = true, description = "Has no effect.")

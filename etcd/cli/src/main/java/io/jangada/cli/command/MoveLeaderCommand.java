@@ -20,12 +20,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Transfers leadership to another member. */
-@Command(name = "move-leader", description = "Hand leadership over to another member.", mixinStandardHelpOptions = true)
+@Command(name = "move-leader", description = "Transfer leadership to another member.", mixinStandardHelpOptions = true)
 public final class MoveLeaderCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "ID", arity = "0..*", description = "The member, in hexadecimal.")
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "Hexadecimal member ID.")
     private List<String> arguments = List.of();
 
     @Override

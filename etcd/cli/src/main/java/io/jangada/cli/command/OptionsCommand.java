@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Describes the flags that all client commands share. The commands' own help texts leave them out. */
-@Command(name = "options", description = "List the flags that all client commands share.", mixinStandardHelpOptions = true)
+@Command(name = "options", description = "List the global client flags.", mixinStandardHelpOptions = true)
 public final class OptionsCommand implements Callable<Integer> {
     private static final int WIDTH = 110;
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** The flags that choose the keys of a permission. */
 final class PermissionKeys {
-    @Option(names = "--prefix", description = "All keys that begin with KEY.")
+    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
     private boolean prefix;
 
     @Option(names = "--from-key", description = "KEY and all keys after it.")

@@ -18,19 +18,19 @@ import picocli.CommandLine.Parameters;
 /** The arguments of a put, on the command line and in a transaction. */
 @Command(name = "put")
 final class PutArguments implements TxnOperation {
-    @Option(names = "--lease", paramLabel = "ID", defaultValue = "0", description = "The lease, in hexadecimal, that owns the key from now on.")
+    @Option(names = "--lease", paramLabel = "ID", defaultValue = "0", description = "Attach the key to this lease (hexadecimal).")
     private String lease = "0";
 
     @Option(names = "--prev-kv", description = "Print the previous key and value.")
     private boolean previous;
 
-    @Option(names = "--ignore-value", description = "Keep the value that the key has.")
+    @Option(names = "--ignore-value", description = "Keep the current value.")
     private boolean ignoreValue;
 
-    @Option(names = "--ignore-lease", description = "Keep the lease that the key has.")
+    @Option(names = "--ignore-lease", description = "Keep the current lease.")
     private boolean ignoreLease;
 
-    @Parameters(paramLabel = "KEY [VALUE]", arity = "0..*", description = "The key, and its value; without one, standard input is the value.")
+    @Parameters(paramLabel = "KEY [VALUE]", arity = "0..*", description = "Key and value. The value defaults to standard input.")
     private List<String> arguments = List.of();
 
     /** Takes the flags from {@code plain}. */

@@ -8,16 +8,16 @@ import picocli.CommandLine.Option;
 
 /** The flags that limit a get to keys by the revision of their creation or of their last change. */
 final class RevisionFilter {
-    @Option(names = "--min-create-rev", paramLabel = "REVISION", defaultValue = "0", description = "Only keys that were created at this revision or later.")
+    @Option(names = "--min-create-rev", paramLabel = "REVISION", defaultValue = "0", description = "Minimum creation revision.")
     private long createMin;
 
-    @Option(names = "--max-create-rev", paramLabel = "REVISION", defaultValue = "0", description = "Only keys that were created at this revision or before.")
+    @Option(names = "--max-create-rev", paramLabel = "REVISION", defaultValue = "0", description = "Maximum creation revision.")
     private long createMax;
 
-    @Option(names = "--min-mod-rev", paramLabel = "REVISION", defaultValue = "0", description = "Only keys that were put last at this revision or later.")
+    @Option(names = "--min-mod-rev", paramLabel = "REVISION", defaultValue = "0", description = "Minimum modification revision.")
     private long modifyMin;
 
-    @Option(names = "--max-mod-rev", paramLabel = "REVISION", defaultValue = "0", description = "Only keys that were put last at this revision or before.")
+    @Option(names = "--max-mod-rev", paramLabel = "REVISION", defaultValue = "0", description = "Maximum modification revision.")
     private long modifyMax;
 
     /** Takes the flags from {@code plain}. */

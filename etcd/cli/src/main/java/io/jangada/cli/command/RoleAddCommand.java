@@ -18,7 +18,7 @@ final class RoleAddCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "ROLE", arity = "0..*", description = "Its name.")
+    @Parameters(paramLabel = "ROLE", arity = "0..*", description = "Role name.")
     private List<String> arguments = List.of();
 
     @Override

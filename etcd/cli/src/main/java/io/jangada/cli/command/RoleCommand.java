@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands for roles. */
-@Command(name = "role", description = "Manage roles and their permissions.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "role", description = "Manage roles and permissions (RBAC).", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
     RoleAddCommand.class,
     RoleDeleteCommand.class,
     RoleGetCommand.class,

@@ -12,12 +12,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Prints the permissions of a role. */
-@Command(name = "get", description = "Print the permissions of a role.", mixinStandardHelpOptions = true)
+@Command(name = "get", description = "Print a role's permissions.", mixinStandardHelpOptions = true)
 final class RoleGetCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "ROLE", arity = "0..*", description = "Its name.")
+    @Parameters(paramLabel = "ROLE", arity = "0..*", description = "Role name.")
     private List<String> arguments = List.of();
 
     @Override

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Grants a role the permission to read or write keys. */
-@Command(name = "grant-permission", description = "Let a role read or write keys.", mixinStandardHelpOptions = true)
+@Command(name = "grant-permission", description = "Grant a role access to keys.", mixinStandardHelpOptions = true)
 final class RoleGrantPermissionCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
@@ -25,7 +25,7 @@ final class RoleGrantPermissionCommand implements Callable<Integer> {
     @Mixin
     private PermissionKeys keys = new PermissionKeys();
 
-    @Parameters(paramLabel = "ROLE read|write|readwrite KEY [ENDKEY]", arity = "0..*", description = "The role, the kind of access, and the keys: KEY, or from KEY up to ENDKEY.")
+    @Parameters(paramLabel = "ROLE read|write|readwrite KEY [ENDKEY]", arity = "0..*", description = "Role, access type, and key or key range.")
     private List<String> arguments = List.of();
 
     @Override

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Revokes a permission of a role. */
-@Command(name = "revoke-permission", description = "Take a permission from a role.", mixinStandardHelpOptions = true)
+@Command(name = "revoke-permission", description = "Revoke a role's permission.", mixinStandardHelpOptions = true)
 final class RoleRevokePermissionCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
@@ -23,7 +23,7 @@ final class RoleRevokePermissionCommand implements Callable<Integer> {
     @Mixin
     private PermissionKeys keys = new PermissionKeys();
 
-    @Parameters(paramLabel = "ROLE KEY [ENDKEY]", arity = "0..*", description = "The role, and the keys as they were granted.")
+    @Parameters(paramLabel = "ROLE KEY [ENDKEY]", arity = "0..*", description = "Role, and the key or range as granted.")
     private List<String> arguments = List.of();
 
     @Override

@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import picocli.CommandLine.Command;
 
 /** The commands for snapshots. */
-@Command(name = "snapshot", description = "Save, check and restore backups; the files are etcd's.", subcommands = {
+@Command(name = "snapshot", description = "Save, verify and restore snapshots in etcd's format.", subcommands = {
     SnapshotSaveCommand.class,
     SnapshotStatusCommand.class,
     SnapshotVerifyCommand.class,

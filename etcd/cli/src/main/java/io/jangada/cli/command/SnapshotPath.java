@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 /** The single argument of the snapshot commands: the file. */
 final class SnapshotPath {
-    @Parameters(paramLabel = "FILE", arity = "0..*", description = "The snapshot.")
+    @Parameters(paramLabel = "FILE", arity = "0..*", description = "Snapshot file.")
     private List<Path> paths = List.of();
 
     /**

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Creates a member's data directory from a snapshot file, with the flags of etcd's restore. */
-@Command(name = "restore", description = "Create a member's data directory for a new cluster, from a snapshot of Jangada or of etcd 3.4 to 3.7. Run it for each member, with the same file.", mixinStandardHelpOptions = true)
+@Command(name = "restore", description = "Create a data directory for a new cluster from a snapshot of Jangada or etcd 3.4 to 3.7. Restore the same file on every member.", mixinStandardHelpOptions = true)
 final class SnapshotRestoreCommand implements Callable<Integer> {
     @Mixin
     private SnapshotPath path = new SnapshotPath();
@@ -20,10 +20,10 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Mixin
     private RestoreOptions member = new RestoreOptions();
 
-    @Option(names = "--skip-hash-check", description = "Accept a file without a SHA-256, such as a copied database, or with a wrong one.")
+    @Option(names = "--skip-hash-check", description = "Accept a wrong or missing SHA-256, as in a copied database.")
     private boolean skipHashCheck;
 
-    @Option(names = "--initial-memory-map-size", paramLabel = "BYTES", hidden = true, description = "Has no effect: the database is not mapped into memory.")
+    @Option(names = "--initial-memory-map-size", paramLabel = "BYTES", hidden = true, description = "Has no effect: the database is not memory-mapped.")
     private String unusedMapBytes = "";
 
     @Mixin

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Saves one member's state to a file. The file gets its final name only after it is complete, checked and synced to disk. */
-@Command(name = "save", description = "Save the state of the first member that is current and healthy, or of a stopped member, to a file. Replaces an existing file.", mixinStandardHelpOptions = true)
+@Command(name = "save", description = "Save a snapshot from the first healthy, up-to-date member, or from a stopped member. Overwrites an existing file.", mixinStandardHelpOptions = true)
 final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
@@ -41,10 +41,10 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin
     private SnapshotPath path = new SnapshotPath();
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Save the state of a stopped member, with all writes in its log. This needs no cluster, and does not change the directory.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Save this stopped member, including all writes in its log. Works offline and leaves the directory unchanged.")
     private String dataDir = "";
 
-    @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Where its write-ahead log is, if not in the data directory.")
+    @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "The member's --wal-dir, if any.")
     private String walDir = "";
 
     @Mixin

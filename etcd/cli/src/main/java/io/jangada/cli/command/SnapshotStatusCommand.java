@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Prints the hash, revision, number of keys, size and version of a snapshot file. */
-@Command(name = "status", description = "Print hash, revision, number of keys, size and version of a file.", mixinStandardHelpOptions = true)
+@Command(name = "status", description = "Print a snapshot's hash, revision, key count, size and version.", mixinStandardHelpOptions = true)
 final class SnapshotStatusCommand implements Callable<Integer> {
     @Mixin
     private SnapshotPath path = new SnapshotPath();

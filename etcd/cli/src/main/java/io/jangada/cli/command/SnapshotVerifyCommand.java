@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Reads a whole snapshot file, and compares it with the SHA-256 at its end. Any changed byte is an error. */
-@Command(name = "verify", description = "Read a whole snapshot file, and fail if it is damaged.", mixinStandardHelpOptions = true)
+@Command(name = "verify", description = "Check an entire snapshot for corruption.", mixinStandardHelpOptions = true)
 final class SnapshotVerifyCommand implements Callable<Integer> {
     @Mixin
     private SnapshotPath path = new SnapshotPath();

@@ -24,10 +24,10 @@ import picocli.CommandLine.Option;
 
 /** Lists the heaviest clients of each endpoint. */
 @Command(name = "top", description = {
-    "List the 20 heaviest clients of each endpoint in the last 10 to 20 seconds.",
+    "List each endpoint's 20 heaviest clients over the last 10 to 20 seconds.",
     "",
-    "A client is its user, else its certificate's common name, else its address.",
-    "With authentication, you need the role root."}, mixinStandardHelpOptions = true)
+    "Clients are identified by user, certificate common name or address, in that order.",
+    "With authentication, requires the root role."}, mixinStandardHelpOptions = true)
 public final class TopCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

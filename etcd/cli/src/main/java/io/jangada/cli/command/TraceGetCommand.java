@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Gets keys and shows the timeline. */
-@Command(name = "get", description = "Get a key, or several, and show each step with its time in place of the keys.", mixinStandardHelpOptions = true)
+@Command(name = "get", description = "Read keys, but print only the latency of each step.", mixinStandardHelpOptions = true)
 final class TraceGetCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Puts a key and shows the timeline. */
-@Command(name = "put", description = "Put a key, and show each step with its time.", mixinStandardHelpOptions = true)
+@Command(name = "put", description = "Write a key and print the latency of each step.", mixinStandardHelpOptions = true)
 final class TracePutCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

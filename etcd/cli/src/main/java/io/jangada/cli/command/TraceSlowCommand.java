@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Shows the timelines of slow requests. */
-@Command(name = "slow", description = "Show the last requests that took longer than the member's --warning-unary-request-duration, newest first.", mixinStandardHelpOptions = true)
+@Command(name = "slow", description = "Show recent requests that exceeded the member's --warning-unary-request-duration, newest first.", mixinStandardHelpOptions = true)
 final class TraceSlowCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

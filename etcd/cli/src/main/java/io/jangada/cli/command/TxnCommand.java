@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Runs a transaction that it reads from standard input. */
-@Command(name = "txn", description = "Run a transaction read from standard input: comparisons, commands for success, commands for failure, each part ended by an empty line.", mixinStandardHelpOptions = true)
+@Command(name = "txn", description = "Run a transaction from standard input: comparisons, success commands and failure commands, each part followed by an empty line.", mixinStandardHelpOptions = true)
 public final class TxnCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

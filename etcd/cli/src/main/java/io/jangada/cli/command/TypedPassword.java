@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 
 /** Asks for a new password: twice on a terminal, or once from standard input. */
 final class TypedPassword {
-    @Option(names = "--interactive", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", description = "Ask for the password; with =false, read it from standard input (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--interactive", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", description = "Prompt for the password; if false, read it from standard input (default: ${DEFAULT-VALUE}).")
     private boolean interactive = true;
 
     /**

@@ -24,13 +24,13 @@ final class UserAddCommand implements Callable<Integer> {
     @Option(names = "--new-user-password", paramLabel = "PASSWORD", description = "The password.")
     private String newPassword = "";
 
-    @Option(names = "--no-password", description = "The user has no password, and logs in with a certificate.")
+    @Option(names = "--no-password", description = "Allow only certificate authentication.")
     private boolean noPassword;
 
     @Mixin
     private TypedPassword typed = new TypedPassword();
 
-    @Parameters(paramLabel = "USER[:PASSWORD]", arity = "0..*", description = "The name; if the password is missing, the command asks for it.")
+    @Parameters(paramLabel = "USER[:PASSWORD]", arity = "0..*", description = "User name. Prompts for a missing password.")
     private List<String> arguments = List.of();
 
     @Override

@@ -18,7 +18,7 @@ final class UserDeleteCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "USER", arity = "0..*", description = "The name.")
+    @Parameters(paramLabel = "USER", arity = "0..*", description = "User name.")
     private List<String> arguments = List.of();
 
     @Override

@@ -16,15 +16,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Prints the roles of a user. */
-@Command(name = "get", description = "Print the roles of a user.", mixinStandardHelpOptions = true)
+@Command(name = "get", description = "Print a user's roles.", mixinStandardHelpOptions = true)
 final class UserGetCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--detail", description = "Also print the permissions of the roles.")
+    @Option(names = "--detail", description = "Also print each role's permissions.")
     private boolean detail;
 
-    @Parameters(paramLabel = "USER", arity = "0..*", description = "The name.")
+    @Parameters(paramLabel = "USER", arity = "0..*", description = "User name.")
     private List<String> arguments = List.of();
 
     @Override

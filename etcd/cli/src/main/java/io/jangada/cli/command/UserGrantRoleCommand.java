@@ -13,12 +13,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Grants a role to a user. */
-@Command(name = "grant-role", description = "Give a role to a user.", mixinStandardHelpOptions = true)
+@Command(name = "grant-role", description = "Grant a user a role.", mixinStandardHelpOptions = true)
 final class UserGrantRoleCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "USER ROLE", arity = "0..*", description = "The names.")
+    @Parameters(paramLabel = "USER ROLE", arity = "0..*", description = "User and role names.")
     private List<String> arguments = List.of();
 
     @Override

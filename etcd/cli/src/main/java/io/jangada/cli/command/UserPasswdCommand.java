@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Changes the password of a user. */
-@Command(name = "passwd", description = "Change the password of a user.", mixinStandardHelpOptions = true)
+@Command(name = "passwd", description = "Change a user's password.", mixinStandardHelpOptions = true)
 final class UserPasswdCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
@@ -21,7 +21,7 @@ final class UserPasswdCommand implements Callable<Integer> {
     @Mixin
     private TypedPassword typed = new TypedPassword();
 
-    @Parameters(paramLabel = "USER", arity = "0..*", description = "The name.")
+    @Parameters(paramLabel = "USER", arity = "0..*", description = "User name.")
     private List<String> arguments = List.of();
 
     @Override

@@ -13,12 +13,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Revokes a role of a user. */
-@Command(name = "revoke-role", description = "Take a role from a user.", mixinStandardHelpOptions = true)
+@Command(name = "revoke-role", description = "Revoke a user's role.", mixinStandardHelpOptions = true)
 final class UserRevokeRoleCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "USER ROLE", arity = "0..*", description = "The names.")
+    @Parameters(paramLabel = "USER ROLE", arity = "0..*", description = "User and role names.")
     private List<String> arguments = List.of();
 
     @Override

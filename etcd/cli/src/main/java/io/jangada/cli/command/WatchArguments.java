@@ -14,19 +14,19 @@ import picocli.CommandLine.Parameters;
 /** The arguments of a watch, on the command line and in interactive mode. */
 @Command(name = "watch")
 final class WatchArguments {
-    @Option(names = "--prefix", description = "All keys that begin with KEY.")
+    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
     private boolean prefix;
 
-    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "The first revision to print; 0 for the next one (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Start revision; 0 means the next (default: ${DEFAULT-VALUE}).")
     private long revision;
 
     @Option(names = "--prev-kv", description = "Also print the previous key and value.")
     private boolean previous;
 
-    @Option(names = "--progress-notify", description = "Print the watch's revision from time to time.")
+    @Option(names = "--progress-notify", description = "Print periodic progress notifications.")
     private boolean progressNotify;
 
-    @Parameters(paramLabel = "KEY [RANGE_END] [-- COMMAND...]", arity = "0..*", description = "The key, or all keys from KEY up to RANGE_END. A COMMAND runs for each event.")
+    @Parameters(paramLabel = "KEY [RANGE_END] [-- COMMAND...]", arity = "0..*", description = "A key or key range. COMMAND runs for each event.")
     private List<String> arguments = List.of();
 
     /**

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Prints events of keys until the command is stopped. */
-@Command(name = "watch", description = "Show what happens to a key, or several, until Ctrl-C.", mixinStandardHelpOptions = true)
+@Command(name = "watch", description = "Watch keys for changes until Ctrl-C.", mixinStandardHelpOptions = true)
 public final class WatchCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

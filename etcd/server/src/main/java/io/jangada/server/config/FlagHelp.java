@@ -11,8 +11,8 @@ public final class FlagHelp {
                 """
                         Usage: jangada server [FLAGS]
 
-                        Runs one member of a cluster. Flags, their defaults and meanings are those of etcd 3.7; each can
-                        also be given as JANGADA_NAME or ETCD_NAME in the environment, or all in a --config-file.
+                        Runs a cluster member. The flags and their defaults match etcd 3.7. You can also set each flag
+                        as JANGADA_NAME or ETCD_NAME in the environment, or all of them in a --config-file.
                         """);
         String group = "";
         for (Flag flag : FlagTable.all().values()) {

@@ -31,12 +31,12 @@ final class ApplyMetrics implements MachineTimes<ApplyResult> {
     ApplyMetrics(PrometheusRegistry registry, Counter slow) {
         this.slow = slow;
         times = DoublingHistogram.seconds(registry, "etcd_server_apply_duration_seconds",
-                "How long it took to apply a request; the requests of a batch share its time.",
+                "Apply latency; requests in a batch share its duration.",
                 LEAST_NANOS, 20, "version",
                 "op", "success");
         restoring = Gauge.builder()
                 .name(ExpositionText.registered("etcd_server_snapshot_apply_in_progress_total"))
-                .help("1 while a leader's snapshot takes the place of the state.")
+                .help("1 while installing a leader's snapshot.")
                 .withoutExemplars().register(registry);
     }
 

@@ -24,7 +24,7 @@ final class ClientVersions {
 
     ClientVersions(PrometheusRegistry registry) {
         calls = Counter.builder().name("etcd_server_client_requests_total").withoutExemplars()
-                .help("Calls by the version of the client; unknown after 32 versions.")
+                .help("Calls by client version; unknown after 32 versions.")
                 .labelNames("type", "client_api_version").register(registry);
     }
 

@@ -50,23 +50,23 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
      */
     GrpcMetrics(PrometheusRegistry registry, boolean isTimed) {
         started = Counter.builder().name("grpc_server_started_total").withoutExemplars()
-                .help("Calls that were started.")
+                .help("Started calls.")
                 .labelNames("grpc_type", "grpc_service", "grpc_method").register(registry);
         handled = Counter.builder().name("grpc_server_handled_total").withoutExemplars()
-                .help("Calls that ended, by code.")
+                .help("Completed calls.")
                 .labelNames("grpc_type", "grpc_service", "grpc_method", "grpc_code")
                 .register(registry);
         times = isTimed
                 ? Histogram.builder().name("grpc_server_handling_seconds")
-                        .help("How long calls took; only with --metrics=extensive.").classicOnly()
+                        .help("Call latency; requires --metrics=extensive.").classicOnly()
                         .labelNames("grpc_type", "grpc_service", "grpc_method")
                         .withoutExemplars().register(registry)
                 : null;
         receivedBytes = Counter.builder().name("etcd_network_client_grpc_received_bytes_total")
-                .withoutExemplars().help("Bytes of messages received from clients.")
+                .withoutExemplars().help("Message bytes received from clients.")
                 .register(registry);
         sentBytes = Counter.builder().name("etcd_network_client_grpc_sent_bytes_total")
-                .withoutExemplars().help("Bytes of messages sent to clients.").register(registry);
+                .withoutExemplars().help("Message bytes sent to clients.").register(registry);
         messages(registry, "grpc_server_msg_received_total", "Messages received from clients.",
                 Method::received);
         messages(registry, "grpc_server_msg_sent_total", "Messages sent to clients.",
@@ -75,7 +75,7 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
         requests = new RequestTimes(registry);
         unknown = new Method(UNKNOWN, UNKNOWN, UNKNOWN);
         GaugeWithCallback.builder().name("etcd_disk_defrag_inflight")
-                .help("Whether the database is being defragmented.")
+                .help("1 during defragmentation.")
                 .callback(gauge -> gauge
                         .call(method(MaintenanceGrpc.getDefragmentMethod()).isOpen() ? 1 : 0))
                 .register(registry);

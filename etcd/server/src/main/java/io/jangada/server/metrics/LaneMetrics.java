@@ -24,22 +24,22 @@ record LaneMetrics(Supplier<Load> source) implements MultiCollector {
         Load load = source.get();
         return MetricSnapshots.of(
                 gauge(load, "used",
-                        "The amount in use: threads in the lanes for reads, otherwise bytes.",
+                        "Lane usage: threads for read lanes, otherwise bytes.",
                         lane -> (double) lane.used()),
-                gauge(load, "capacity", "The amount at which the lane is full.",
+                gauge(load, "capacity", "Lane capacity.",
                         lane -> (double) lane.capacity()),
-                gauge(load, "waiting_calls", "Calls that wait for their turn.",
+                gauge(load, "waiting_calls", "Queued calls.",
                         Load.OfLane::waiting),
                 gauge(load, "longest_wait_seconds",
-                        "The longest wait among the calls that wait now.",
+                        "Longest wait among queued calls.",
                         lane -> lane.longestWaitNanos() / NANOS_PER_SECOND),
-                total(load, "wait_seconds", "The sum of the waits that have ended.",
+                total(load, "wait_seconds", "Total duration of completed waits.",
                         lane -> lane.waitedNanos() / NANOS_PER_SECOND),
                 total(load, "refusals",
-                        "Calls and connections that the member refused because of load.",
+                        "Calls and connections refused under overload.",
                         lane -> (double) lane.refusals()),
                 CounterSnapshot.builder().name(PREFIX + "rate_limit_refusals")
-                        .help("Requests that a rate limit refused.")
+                        .help("Requests refused by rate limits.")
                         .dataPoint(CounterDataPointSnapshot.builder()
                                 .value((double) load.rateRefusals()).build())
                         .build());

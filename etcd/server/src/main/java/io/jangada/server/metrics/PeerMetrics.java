@@ -30,27 +30,27 @@ record PeerMetrics(PrometheusRegistry registry, Network network, String self) {
         counter("etcd_network_peer_sent_bytes_total", "Bytes sent to a peer.", "To",
                 peer -> peer.sent().bytes());
         counter("etcd_network_peer_sent_failures_total",
-                "Messages that were dropped because the peer was away or slow.",
+                "Messages dropped because the peer was unreachable or slow.",
                 "To", peer -> peer.dropped().messages());
         counter("etcd_network_peer_received_bytes_total", "Bytes received from a peer.", "From",
                 peer -> peer.received().bytes());
         counter("etcd_network_peer_received_failures_total",
-                "Messages from a peer that were dropped because this member was busy.", "From",
+                "Incoming peer messages dropped under overload.", "From",
                 peer -> peer.refused().messages());
         GaugeWithCallback.builder().name("etcd_network_active_peers")
-                .help("1 for each peer that is connected.").labelNames("Local", "Remote")
+                .help("1 for each connected peer.").labelNames("Local", "Remote")
                 .callback(gauge -> network.stats().forEach(
                         peer -> gauge.call(peer.isConnected() ? 1 : 0, self, id(peer))))
                 .register(registry);
         GaugeWithCallback.builder().name("etcd_network_known_peers")
-                .help("1 for each member that this one knows, itself included.")
+                .help("1 for each known member, including this one.")
                 .labelNames("Local", "Remote")
                 .callback(gauge -> {
                     gauge.call(1, self, self);
                     network.stats().forEach(peer -> gauge.call(1, self, id(peer)));
                 }).register(registry);
         CounterWithCallback.builder().name("etcd_network_disconnected_peers_total")
-                .help("How often the connection to a peer has broken.")
+                .help("Peer disconnections.")
                 .labelNames("Local", "Remote")
                 .callback(counter -> network.stats().forEach(peer -> counter.call(
                         (double) (peer.connection().connects() - (peer.isConnected() ? 1 : 0)),
@@ -78,7 +78,7 @@ record PeerMetrics(PrometheusRegistry registry, Network network, String self) {
         @Override
         public MetricSnapshot collect() {
             HistogramSnapshot.Builder all = HistogramSnapshot.builder().name(NAME)
-                    .help("How long a peer took to answer a ping.");
+                    .help("Peer round-trip time.");
             network.stats().forEach(peer -> all.dataPoint(
                     HistogramDataPointSnapshot.builder().labels(Labels.of("To", id(peer)))
                             .classicHistogramBuckets(buckets(peer.roundTrips()))

@@ -26,22 +26,22 @@ final class ProcessMetrics {
     static void register(PrometheusRegistry registry) {
         if (ManagementFactory
                 .getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-            GaugeWithCallback.builder().name("os_fd_used").help("Files that are open.")
+            GaugeWithCallback.builder().name("os_fd_used").help("Open file descriptors.")
                     .callback(gauge -> gauge.call((double) system.getOpenFileDescriptorCount()))
                     .register(registry);
-            GaugeWithCallback.builder().name("os_fd_limit").help("Files that may be open.")
+            GaugeWithCallback.builder().name("os_fd_limit").help("File descriptor limit.")
                     .callback(gauge -> gauge.call((double) system.getMaxFileDescriptorCount()))
                     .register(registry);
         }
         GaugeWithCallback.builder().name("process_virtual_memory_max_bytes")
-                .help("The largest address space that the process may have.")
+                .help("Address space limit.")
                 .callback(gauge -> addressSpaceMax().ifPresent(gauge::call)).register(registry);
         CounterWithCallback.builder().name("process_network_receive_bytes_total")
-                .help("Bytes that came over the network, to all processes in its namespace.")
+                .help("Bytes received in the process's network namespace.")
                 .callback(counter -> traffic("InOctets").ifPresent(counter::call))
                 .register(registry);
         CounterWithCallback.builder().name("process_network_transmit_bytes_total")
-                .help("Bytes that left over the network, from all processes in its namespace.")
+                .help("Bytes sent from the process's network namespace.")
                 .callback(counter -> traffic("OutOctets").ifPresent(counter::call))
                 .register(registry);
     }

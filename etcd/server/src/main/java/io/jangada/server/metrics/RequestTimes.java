@@ -27,23 +27,23 @@ final class RequestTimes {
 
     RequestTimes(PrometheusRegistry registry) {
         requests = DoublingHistogram.seconds(registry, "etcd_server_request_duration_seconds",
-                "How long requests took.", MILLI_NANOS, 14, "type", "success");
+                "Request latency.", MILLI_NANOS, 14, "type", "success");
         ranges = DoublingHistogram.seconds(registry, "etcd_server_range_duration_seconds",
-                "How long ranges took.", MILLI_NANOS / 10, 20, "success");
+                "Range latency.", MILLI_NANOS / 10, 20, "success");
         works = Map.of("Maintenance/Hash",
                 DoublingHistogram.seconds(registry, "etcd_mvcc_hash_duration_seconds",
-                        "How long calls of Hash took.", 10 * MILLI_NANOS, 15),
+                        "Hash latency.", 10 * MILLI_NANOS, 15),
                 "Maintenance/HashKV",
                 DoublingHistogram.seconds(registry, "etcd_mvcc_hash_rev_duration_seconds",
-                        "How long calls of HashKV took.", 10 * MILLI_NANOS, 15),
+                        "HashKV latency.", 10 * MILLI_NANOS, 15),
                 "Maintenance/Defragment",
                 DoublingHistogram.seconds(registry, "etcd_disk_backend_defrag_duration_seconds",
-                        "How long defragmentations took.", 100 * MILLI_NANOS, 13),
+                        "Defragmentation duration.", 100 * MILLI_NANOS, 13),
                 "Maintenance/Snapshot",
                 DoublingHistogram.seconds(registry, "etcd_disk_backend_snapshot_duration_seconds",
-                        "How long it took to make and send backups.", 10 * MILLI_NANOS, 17));
+                        "Time to create and send a backup.", 10 * MILLI_NANOS, 17));
         promotions = Counter.builder().name("etcd_server_learner_promote_successes")
-                .withoutExemplars().help("Learners that were promoted by calls to this member.")
+                .withoutExemplars().help("Learners promoted through this member.")
                 .register(registry);
     }
 

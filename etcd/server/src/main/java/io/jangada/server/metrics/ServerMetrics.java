@@ -46,29 +46,29 @@ public final class ServerMetrics {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final GrpcMetrics grpc;
     private final Counter slowApplies = counter("etcd_server_slow_apply_total",
-            "Batches of entries that took longer to apply than --warning-apply-duration.");
+            "Apply batches slower than --warning-apply-duration.");
     private final Counter leaderChanges = counter("etcd_server_leader_changes_seen_total",
-            "Changes of leader that this member has seen.");
+            "Observed leader changes.");
     private final Counter failedProposals = counter("etcd_server_proposals_failed_total",
-            "Proposals of this member that were refused, or whose outcome is unknown; each attempt counts.");
+            "Proposal attempts that were refused or whose outcome is unknown.");
     private final Counter snapshotsInstalled = counter(
             "jangada_server_snapshots_installed_total", "Snapshots installed from a leader.");
     /** Has etcd's buckets: they start at 1 ms and double. */
     private final Histogram walForces = Histogram.builder()
             .name("etcd_disk_wal_fsync_duration_seconds")
-            .help("How long a write of the log took, with its fsync.").classicOnly()
+            .help("WAL write latency, including fsync.").classicOnly()
             .classicExponentialUpperBounds(0.001, 2, 14).withoutExemplars().register(registry);
     private final StoreMetrics store = new StoreMetrics(registry);
     private final ApplyMetrics machine = new ApplyMetrics(registry, slowApplies);
     private final Counter healthSuccesses = counter("etcd_server_health_success",
-            "Answers of /health that were good.");
+            "Successful /health checks.");
     private final Counter healthFailures = counter("etcd_server_health_failures",
-            "Answers of /health that were not good.");
+            "Failed /health checks.");
     private final Gauge lastChecks = Gauge.builder().name("etcd_server_healthcheck")
-            .help("1 if this check of /livez or /readyz passed the last time.")
+            .help("1 if this /livez or /readyz check last passed.")
             .labelNames("type", "name").withoutExemplars().register(registry);
     private final Counter checks = Counter.builder().name("etcd_server_healthchecks_total")
-            .help("Checks of /livez and /readyz, with the status success or error.")
+            .help("/livez and /readyz checks, by status: success or error.")
             .labelNames("type", "name", "status")
             .withoutExemplars().register(registry);
     /** Written by the log's loop. */
@@ -85,16 +85,16 @@ public final class ServerMetrics {
      */
     public ServerMetrics(boolean areCallsTimed) {
         grpc = new GrpcMetrics(registry, areCallsTimed);
-        Gauge.builder().name("etcd_server_version").help("1, with the version of etcd's API.")
+        Gauge.builder().name("etcd_server_version").help("1, labeled with the etcd API version.")
                 .labelNames("server_version").withoutExemplars().register(registry)
                 .labelValues(Versions.ETCD).set(1);
         Gauge.builder().name("etcd_cluster_version")
-                .help("1, with the version of etcd that the cluster follows.")
+                .help("1, labeled with the cluster's etcd version.")
                 .labelNames("cluster_version")
                 .withoutExemplars().register(registry)
                 .labelValues(Versions.CLUSTER.substring(0, Versions.CLUSTER.lastIndexOf('.')))
                 .set(1);
-        total("etcd_mvcc_range_total", "Calls of Range.", grpc::ranges);
+        total("etcd_mvcc_range_total", "Range calls.", grpc::ranges);
         gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.", walBytes::sum);
     }
 
@@ -188,16 +188,16 @@ public final class ServerMetrics {
 
     /** Adds the metrics of {@code member} and {@code network}. Call it once. */
     public void attach(LocalMember member, Network network) {
-        Gauge.builder().name("etcd_server_id").help("1 for this member's id, in hexadecimal.")
+        Gauge.builder().name("etcd_server_id").help("1, labeled with the hexadecimal member ID.")
                 .labelNames("server_id").withoutExemplars().register(registry)
                 .labelValues(Long.toHexString(member.memberId())).set(1);
         raft(member);
         store(member);
         disk("jangada_disk_available_bytes",
-                "Free space that this member may use, on the file system of its data or its wal.",
+                "Usable free space on the data or WAL file system.",
                 member,
                 File::getUsableSpace);
-        disk("jangada_disk_size_bytes", "The size of the file system.", member,
+        disk("jangada_disk_size_bytes", "File system size.", member,
                 File::getTotalSpace);
         new PeerMetrics(registry, network, Long.toHexString(member.memberId())).register();
     }
@@ -205,10 +205,10 @@ public final class ServerMetrics {
     /** Adds the metrics of leases, users and the store's keys. Call it once. */
     public void attach(LocalMember member, LeaseKeeper leases, AuthStore auth) {
         total("etcd_debugging_lease_renewed_total",
-                "Leases that this member has renewed as the leader.",
+                "Leases renewed as leader.",
                 leases::renewals);
         total("etcd_debugging_server_lease_expired_total",
-                "Expired leases that this member has revoked.", leases::expirations);
+                "Expired leases revoked by this member.", leases::expirations);
         gauge("etcd_debugging_auth_revision", "The revision of users and roles.",
                 () -> auth.state().revision());
         GaugeWithCallback.builder()
@@ -219,7 +219,7 @@ public final class ServerMetrics {
                 .register(registry);
         CorruptionConfig corruption = member.config().corruption();
         Gauge gates = Gauge.builder().name("etcd_server_feature_enabled")
-                .help("1 for a feature gate that is on; those without effect here are left out.")
+                .help("1 for an enabled feature gate; omits ignored gates.")
                 .labelNames("name", "stage").withoutExemplars().register(registry);
         gates.labelValues("CompactHashCheck", "ALPHA").set(corruption.compactHashCheck() ? 1 : 0);
         gates.labelValues("InitialCorruptCheck", "ALPHA").set(corruption.initialCheck() ? 1 : 0);
@@ -233,23 +233,24 @@ public final class ServerMetrics {
 
     /** Adds the metrics of watchers and their streams. Call it once. */
     public void attach(WatchHub hub, IntSupplier streams) {
-        gauge("etcd_debugging_mvcc_watch_stream_total", "Streams of watchers that are open.",
+        gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.",
                 streams::getAsInt);
-        gauge("etcd_debugging_mvcc_watcher_total", "Watchers, with those of Lock and Election.",
+        gauge("etcd_debugging_mvcc_watcher_total",
+                "Watchers, including Lock and Election watchers.",
                 () -> hub.figures().watchers());
         gauge("etcd_debugging_mvcc_slow_watcher_total",
-                "Watchers that lag: they read history, or their client does not read.",
+                "Watchers that are replaying history or have a stalled client.",
                 () -> hub.figures().slow());
-        total("etcd_debugging_mvcc_events_total", "Events sent to watchers, once for each watcher.",
+        total("etcd_debugging_mvcc_events_total", "Events sent, counted per watcher.",
                 () -> hub.figures().eventsTold());
         gauge("etcd_debugging_mvcc_pending_events_total",
-                "Events that wait to be sent to watchers.", () -> hub.figures().eventsPending());
+                "Unsent watch events.", () -> hub.figures().eventsPending());
     }
 
     /** Adds a gauge with the level of each check of the member's health, by the check's name. Call it once. */
     public void attachHealth(Supplier<Map<String, Integer>> levels) {
         GaugeWithCallback.builder().name("jangada_server_health")
-                .help("The member's judgement of itself: 0 if all is well, 1 for a warning, 2 for a problem.")
+                .help("Health check result: 0 healthy, 1 warning, 2 problem.")
                 .labelNames("check")
                 .callback(gauge -> levels.get().forEach((check, level) -> gauge.call(level, check)))
                 .register(registry);
@@ -258,7 +259,7 @@ public final class ServerMetrics {
     /** Adds the lag of a standby, which is empty while it is unknown. Call it once. */
     public void attachStandby(Supplier<Optional<Duration>> lag) {
         GaugeWithCallback.builder().name("jangada_server_standby_lag_seconds")
-                .help("The time since this standby last had all revisions of its source; NaN if unknown, and 0 if the cluster is no standby.")
+                .help("Time since this standby was last caught up; NaN if unknown, 0 if not a standby.")
                 .callback(gauge -> gauge.call(
                         lag.get().map(known -> (double) known.toSeconds()).orElse(Double.NaN)))
                 .register(registry);
@@ -276,41 +277,41 @@ public final class ServerMetrics {
                 () -> member.status().isLeader() ? 1 : 0);
         gauge("etcd_server_is_learner", "1 while this member is a learner.", () -> member
                 .status().confState().learners().contains(member.memberId()) ? 1 : 0);
-        gauge("etcd_server_proposals_committed_total", "The index of the last committed entry.",
+        gauge("etcd_server_proposals_committed_total", "Last committed index.",
                 () -> member.status().commit());
-        gauge("etcd_server_proposals_applied_total", "The index of the last applied entry.",
+        gauge("etcd_server_proposals_applied_total", "Last applied index.",
                 () -> member.status().applied());
-        gauge("etcd_server_proposals_pending", "Proposals of this member that wait.",
+        gauge("etcd_server_proposals_pending", "Pending proposals.",
                 () -> member.status().pendingProposals());
-        gauge("jangada_server_reads_pending", "Linearizable reads of this member that wait.",
+        gauge("jangada_server_reads_pending", "Pending linearizable reads.",
                 () -> member.status().pendingReads());
         total("etcd_server_read_indexes_failed_total",
-                "Linearizable reads of this member that were refused; each attempt counts.",
+                "Refused linearizable read attempts.",
                 member::readIndexFailures);
         total("etcd_server_slow_read_indexes_total",
-                "Linearizable reads of this member that took longer than 500 ms.",
+                "Linearizable reads slower than 500 ms.",
                 member::slowReadIndexes);
-        gauge("jangada_server_raft_term", "The latest term.", () -> member.status().term());
+        gauge("jangada_server_raft_term", "Current term.", () -> member.status().term());
     }
 
     private void store(LocalMember member) {
-        gauge("etcd_server_quota_backend_bytes", "The quota of the database.",
+        gauge("etcd_server_quota_backend_bytes", "Database quota.",
                 () -> member.config().quotaBackendBytes());
         gauge("etcd_mvcc_db_total_size_in_bytes",
-                "The greatest size in use since the start, the last snapshot from the leader, or the last defragmentation.",
+                "Peak size in use since startup, snapshot installation or defragmentation.",
                 () -> member.store().dbSizeBytes());
         gauge("etcd_mvcc_db_total_size_in_use_in_bytes",
-                "The uncompressed size of history and leases, which the quota limits.",
+                "Uncompressed size of history and leases, which the quota limits.",
                 () -> member.store().dbSizeInUseBytes());
         gauge("jangada_mvcc_db_disk_size_in_bytes",
-                "The compressed database on disk, with the rows that wait in memory for a flush.",
+                "Compressed database size on disk, plus unflushed rows.",
                 () -> member.store().diskBytes());
         total("etcd_debugging_mvcc_db_compaction_keys_total",
-                "Revisions of keys that compactions have deleted.",
+                "Key revisions deleted by compaction.",
                 () -> member.store().compactedRows());
-        gauge("etcd_debugging_mvcc_current_revision", "The latest revision.",
+        gauge("etcd_debugging_mvcc_current_revision", "Current revision.",
                 () -> member.store().revision());
-        gauge("etcd_debugging_mvcc_compact_revision", "The revision of the last compaction.",
+        gauge("etcd_debugging_mvcc_compact_revision", "Last compaction revision.",
                 () -> member.store().compactRevision());
     }
 

@@ -35,29 +35,29 @@ public final class StoreMetrics {
     private long compactionBegunNanos = NONE;
 
     StoreMetrics(PrometheusRegistry registry) {
-        puts = counter(registry, "etcd_mvcc_put_total", "Keys that were put.");
-        deletes = counter(registry, "etcd_mvcc_delete_total", "Keys that were deleted.");
-        txns = counter(registry, "etcd_mvcc_txn_total", "Revisions of more than one change.");
+        puts = counter(registry, "etcd_mvcc_put_total", "Keys written.");
+        deletes = counter(registry, "etcd_mvcc_delete_total", "Keys deleted.");
+        txns = counter(registry, "etcd_mvcc_txn_total", "Revisions with multiple changes.");
         putBytes = Gauge.builder().name("etcd_debugging_mvcc_total_put_size_in_bytes")
-                .help("Bytes of keys and values that were put.").withoutExemplars()
+                .help("Key and value bytes written.").withoutExemplars()
                 .register(registry);
         leasesGranted = counter(registry, "etcd_debugging_lease_granted_total",
-                "Leases that were granted.");
+                "Granted leases.");
         leasesRevoked = counter(registry, "etcd_debugging_lease_revoked_total",
-                "Leases that were revoked or have expired.");
+                "Revoked or expired leases.");
         commits = histogram(registry, "etcd_disk_backend_commit_duration_seconds",
-                "How long batches took to be written to the database.", 0.001, 14);
+                "Database batch write latency.", 0.001, 14);
         compactionSteps = histogram(registry,
                 "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-                "How long the steps of compactions held up applying.", 1, 12);
+                "Apply pauses caused by compaction batches.", 1, 12);
         compactions = histogram(registry,
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-                "How long compactions took, with their pauses.", 100, 14);
+                "Compaction duration, including pauses.", 100, 14);
         lastCompaction = Gauge.builder().name("etcd_debugging_mvcc_db_compaction_last")
-                .help("When the last compaction ended, in seconds since 1970; 0 for none since the start.")
+                .help("Unix time when the last compaction finished; 0 if none since startup.")
                 .withoutExemplars().register(registry);
         leaseTimes = DoublingHistogram.numbers(registry, "etcd_debugging_lease_ttl_total",
-                "The times to live of leases, in seconds.", 24);
+                "Lease TTLs in seconds.", 24);
     }
 
     private static Counter counter(PrometheusRegistry registry, String name, String help) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** Measures what many groups cost, for one system after the other, and prints a table. Main thread. */
 @Command(name = "verification/benchmarks/groups", mixinStandardHelpOptions = true, sortOptions = false, description = {
     "Many groups in three processes, beside SOFAJRaft and Apache Ratis: loopback,",
-    "logs on disk that are forced, state machines that count. Needs Linux.",
+    "logs on disk with fsync, state machines that count. Needs Linux.",
     ""})
 public final class Groups implements Callable<Integer> {
     @Option(names = "--systems", split = ",", defaultValue = "JANGADA,JRAFT,RATIS", description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")

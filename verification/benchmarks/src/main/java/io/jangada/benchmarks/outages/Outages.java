@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** Keeps a cluster of etcd and one of Jangada running, and gives them the same fault in turn. Main thread. */
 @Command(name = "verification/benchmarks/outages", mixinStandardHelpOptions = true, sortOptions = false, description = {
     "The longest time without a write after a fault, beside etcd: three members on loopback, and a client",
-    "for each that puts, waits up to 200 ms for the answer, and pauses for 10 ms.", ""})
+    "for each that puts, waits up to 200 ms for the response, and pauses for 10 ms.", ""})
 public final class Outages implements Callable<Integer> {
     private static final int MEMBERS = 3;
     private static final Duration BEFORE = Duration.ofSeconds(1);

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(name = "verification/benchmarks/replication", mixinStandardHelpOptions = true, sortOptions = false, description = {
     "The library beside Aeron Cluster, SOFAJRaft and Apache Ratis: three members in one JVM, loopback,",
-    "logs on disk that are forced, a state machine that counts, a closed loop of proposals to the leader.",
+    "logs on disk with fsync, a state machine that counts, a closed loop of proposals to the leader.",
     ""})
 public final class Replication implements Callable<Integer> {
     @Option(names = "--systems", split = ",", defaultValue = "jangada,aeron,jraft,ratis", description = "Systems to measure (default: ${DEFAULT-VALUE}). NAME=DIRECTORY adds the build of Jangada whose jars are in DIRECTORY.")
@@ -48,7 +48,7 @@ public final class Replication implements Callable<Integer> {
     @Option(names = "--duration", defaultValue = "4", description = "Seconds measured (default: ${DEFAULT-VALUE}).")
     private int durationSeconds;
 
-    @Option(names = "--directory", description = "Where members keep their files, below it (default: that of temporary files).")
+    @Option(names = "--directory", description = "Parent directory for the members' files (default: the temporary directory).")
     private @Nullable Path directory;
 
     @Spec

@@ -4,7 +4,7 @@ package io.jangada.cli.internal.backup;
 import picocli.CommandLine.Command;
 
 /** The commands for continuous backups. */
-@Command(name = "backup", description = "Keep a continuous backup of Jangada or etcd, and restore any moment of it.", subcommands = {
+@Command(name = "backup", description = "Back up Jangada or etcd continuously, for point-in-time recovery.", subcommands = {
     BackupRunCommand.class, BackupListCommand.class, BackupVerifyCommand.class,
     BackupRestoreCommand.class}, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
 public final class BackupCommand {}

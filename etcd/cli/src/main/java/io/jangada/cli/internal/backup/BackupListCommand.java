@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Prints the chains of a backup. It reads only a few files of each. */
-@Command(name = "list", description = "Show which revisions and times a backup can restore, and its gaps.", mixinStandardHelpOptions = true)
+@Command(name = "list", description = "List a backup's restorable revisions and times, and its gaps.", mixinStandardHelpOptions = true)
 final class BackupListCommand implements Callable<Integer> {
     @Mixin
     private BackupArguments backup = new BackupArguments();

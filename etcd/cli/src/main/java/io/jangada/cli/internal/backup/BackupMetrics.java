@@ -16,11 +16,11 @@ final class BackupMetrics {
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
     BackupMetrics(BackupStatus status, BackupSettings settings) {
-        seconds("restorable_timestamp", "The newest restorable moment; 0 if none is known.",
+        seconds("restorable_timestamp", "Latest restorable time; 0 if unknown.",
                 () -> status.restorable().getTimeMillis());
-        gauge("restorable_revision", "The revision of the newest restorable moment.",
+        gauge("restorable_revision", "Latest restorable revision.",
                 () -> (double) status.restorable().getRevision());
-        gauge("restorable_chain", "The chain of the newest restorable moment.",
+        gauge("restorable_chain", "Chain that holds the latest restorable revision.",
                 () -> (double) status.restorable().getChain());
         seconds("segment_timestamp", "The time of the newest stored segment; 0 if none is known.",
                 () -> status.lastSegment().getTimeMillis());

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Builds a snapshot of one moment of a backup, and restores it as {@code snapshot restore} does. */
-@Command(name = "restore", description = "Create a member's data directory, or a snapshot file, with the state of any moment. Needs no cluster.", mixinStandardHelpOptions = true)
+@Command(name = "restore", description = "Restore a point in time to a data directory or snapshot file. Needs no cluster.", mixinStandardHelpOptions = true)
 final class BackupRestoreCommand implements Callable<Integer> {
     @Mixin
     private BackupArguments backup = new BackupArguments();
@@ -33,7 +33,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Option(names = "--at", paramLabel = "TIME|REVISION", defaultValue = "latest", description = "A revision, a time such as 10m, 14:05 or 2026-03-01T13:05:30Z, or latest (default: ${DEFAULT-VALUE}).")
     private String at = "";
 
-    @Option(names = "--to-file", paramLabel = "FILE", description = "Only write a snapshot file, for \"snapshot restore\" of Jangada or etcd.")
+    @Option(names = "--to-file", paramLabel = "FILE", description = "Only write a snapshot file, which Jangada or etcd can restore.")
     private @Nullable Path toFile;
 
     @Mixin

@@ -20,23 +20,23 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** See {@link Backup}. */
-@Command(name = "run", description = "Save full snapshots on a schedule, and every revision between them. Runs until you stop it.", mixinStandardHelpOptions = true)
+@Command(name = "run", description = "Save periodic full snapshots and every revision between them, until stopped.", mixinStandardHelpOptions = true)
 final class BackupRunCommand implements Callable<Integer> {
     private static final Duration DURATION_MIN = Duration.ofSeconds(1);
 
     @Parameters(paramLabel = "DEST", description = DestinationOptions.DEST)
     private String dest = "";
 
-    @Option(names = "--max-lag", paramLabel = "DURATION", defaultValue = "10s", description = "How far the backup may be behind the cluster (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--max-lag", paramLabel = "DURATION", defaultValue = "10s", description = "Maximum backup lag (default: ${DEFAULT-VALUE}).")
     private String lagMax = "";
 
-    @Option(names = "--snapshot-interval", paramLabel = "DURATION", defaultValue = "6h", description = "The time between two full snapshots (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--snapshot-interval", paramLabel = "DURATION", defaultValue = "6h", description = "Interval between full snapshots (default: ${DEFAULT-VALUE}).")
     private String snapshotInterval = "";
 
-    @Option(names = "--keep", paramLabel = "DURATION", defaultValue = "7d", description = "How long each moment stays restorable (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keep", paramLabel = "DURATION", defaultValue = "7d", description = "Retention period (default: ${DEFAULT-VALUE}).")
     private String keep = "";
 
-    @Option(names = MetricsPort.FLAG, paramLabel = "HOST:PORT", description = "Serve /metrics for Prometheus there, without TLS (default: no port).")
+    @Option(names = MetricsPort.FLAG, paramLabel = "HOST:PORT", description = "Serve Prometheus /metrics here, without TLS (default: disabled).")
     private String metricsAddress = "";
 
     @Mixin

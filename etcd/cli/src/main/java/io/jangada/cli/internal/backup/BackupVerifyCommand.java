@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** See {@link Verification}. */
-@Command(name = "verify", description = "Read every file of a backup, and try to build its latest state. Fails if a file is damaged or missing.", mixinStandardHelpOptions = true)
+@Command(name = "verify", description = "Read every backup file and rebuild the latest state. Fails if a file is corrupt or missing.", mixinStandardHelpOptions = true)
 final class BackupVerifyCommand implements Callable<Integer> {
     @Mixin
     private BackupArguments backup = new BackupArguments();

@@ -19,11 +19,11 @@ public final class DestinationOptions {
     /** For the help. */
     public static final String DEST = "A directory, or s3://BUCKET/PREFIX.";
 
-    @Option(names = "--s3-endpoint", paramLabel = "URL", description = "The S3 server (default: AWS_ENDPOINT_URL, or else AWS).")
+    @Option(names = "--s3-endpoint", paramLabel = "URL", description = "S3 endpoint (default: AWS_ENDPOINT_URL, or AWS).")
     private String endpoint = "";
-    @Option(names = "--s3-region", paramLabel = "REGION", description = "The bucket's region (default: AWS_REGION, the profile's region, or us-east-1).")
+    @Option(names = "--s3-region", paramLabel = "REGION", description = "Bucket region (default: AWS_REGION, the profile's region, or us-east-1).")
     private String region = "";
-    @Option(names = "--s3-cacert", paramLabel = "FILE", description = "The CA certificates for the S3 server (default: AWS_CA_BUNDLE, or those of the JDK).")
+    @Option(names = "--s3-cacert", paramLabel = "FILE", description = "CA file for S3 (default: AWS_CA_BUNDLE, or the JDK's CAs).")
     private String caFile = "";
 
     /** Opens an existing destination. The caller closes it. */

@@ -27,28 +27,28 @@ import picocli.CommandLine.Option;
 public final class RestoreOptions {
     private static final long PROGRESS_SECONDS = 5;
 
-    @Option(names = "--name", defaultValue = "default", description = "The member's name (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--name", defaultValue = "default", description = "Member name (default: ${DEFAULT-VALUE}).")
     private String name = "";
 
-    @Option(names = "--data-dir", defaultValue = "", description = "The directory to make (default: NAME.etcd).")
+    @Option(names = "--data-dir", defaultValue = "", description = "Data directory to create (default: NAME.etcd).")
     private String dataDir = "";
 
-    @Option(names = "--wal-dir", defaultValue = "", description = "The directory for the write-ahead log, if it is not in the data directory.")
+    @Option(names = "--wal-dir", defaultValue = "", description = "Separate WAL directory.")
     private String walDir = "";
 
-    @Option(names = "--initial-cluster", defaultValue = "", description = "All members of the new cluster, as NAME=URL,… (default: this one).")
+    @Option(names = "--initial-cluster", defaultValue = "", description = "The new cluster's members, as NAME=URL,… (default: only this member).")
     private String initialCluster = "";
 
-    @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster", description = "Distinguishes clusters that have the same addresses (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster", description = "Distinguishes clusters with identical addresses (default: ${DEFAULT-VALUE}).")
     private String initialClusterToken = "";
 
-    @Option(names = "--initial-advertise-peer-urls", defaultValue = "http://localhost:2380", description = "How other members will reach this one (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--initial-advertise-peer-urls", defaultValue = "http://localhost:2380", description = "Peer URLs to advertise (default: ${DEFAULT-VALUE}).")
     private String initialAdvertisePeerUrls = "";
 
-    @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "0", description = "Skip N revisions, for clients that have seen more than the snapshot has; with --mark-compacted (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "0", description = "Skip N revisions, for clients that are ahead of the snapshot. Requires --mark-compacted (default: ${DEFAULT-VALUE}).")
     private long bumpRevision;
 
-    @Option(names = "--mark-compacted", description = "Mark all earlier revisions as compacted, so that watches of old revisions end; with --bump-revision.")
+    @Option(names = "--mark-compacted", description = "Mark all earlier revisions as compacted, which cancels watches on them. Requires --bump-revision.")
     private boolean markCompacted;
 
     /** Refuses wrong flags and a used data directory, before a long download. */

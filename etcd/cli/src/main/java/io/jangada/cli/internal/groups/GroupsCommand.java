@@ -20,18 +20,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands for an {@link AdminClient}: docs/library/administration.md. */
-@Command(name = "groups", description = "Administer the groups of a program that embeds Jangada's library.", mixinStandardHelpOptions = true)
+@Command(name = "groups", description = "Administer the Raft groups of an application that embeds Jangada.", mixinStandardHelpOptions = true)
 public final class GroupsCommand {
-    private static final String GROUP = "The number of the group.";
-    private static final String MEMBER = "The ID of the member, in hexadecimal.";
-    private static final String ADDRESS = "Where the member listens for its peers, as HOST:PORT.";
+    private static final String GROUP = "Group number.";
+    private static final String MEMBER = "Hexadecimal member ID.";
+    private static final String ADDRESS = "Peer address, as HOST:PORT.";
 
-    @Command(name = "list", description = "List the groups with their leaders, their problems, and how many more failures they survive.", mixinStandardHelpOptions = true)
+    @Command(name = "list", description = "List each group's leader, problems and remaining fault tolerance.", mixinStandardHelpOptions = true)
     int list(@Mixin GroupsOptions options) throws IOException, InterruptedException {
         return options.run(admin -> GroupOutputs.list(admin.list()));
     }
 
-    @Command(name = "show", description = "Show each member of a group: its address, its lag, its last contact, and why it is stuck.", mixinStandardHelpOptions = true)
+    @Command(name = "show", description = "Show each member's address, lag and last contact, and why it is stuck.", mixinStandardHelpOptions = true)
     int show(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group)
             throws IOException, InterruptedException {
@@ -43,14 +43,14 @@ public final class GroupsCommand {
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
             @Parameters(paramLabel = "MEMBER", description = MEMBER) String member,
             @Parameters(paramLabel = "ADDRESS", description = ADDRESS) String address,
-            @Option(names = "--learner", description = "Give the member no vote.") boolean isLearner)
+            @Option(names = "--learner", description = "Add a non-voting learner.") boolean isLearner)
             throws IOException, InterruptedException {
         Member added = member("MEMBER", member, address);
         return options.run(admin -> GroupOutputs.members(group,
                 isLearner ? admin.addLearner(group, added) : admin.addVoter(group, added)));
     }
 
-    @Command(name = "update", description = "Change the address of a member.", mixinStandardHelpOptions = true)
+    @Command(name = "update", description = "Change a member's address.", mixinStandardHelpOptions = true)
     int update(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
             @Parameters(paramLabel = "MEMBER", description = MEMBER) String member,
@@ -84,7 +84,7 @@ public final class GroupsCommand {
         return options.run(admin -> GroupOutputs.members(group, admin.move(group, leaving, added)));
     }
 
-    @Command(name = "transfer", description = "Make a voter the leader.", mixinStandardHelpOptions = true)
+    @Command(name = "transfer", description = "Transfer leadership to a voter.", mixinStandardHelpOptions = true)
     int transfer(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
             @Parameters(paramLabel = "MEMBER", description = MEMBER) String member)
@@ -96,10 +96,10 @@ public final class GroupsCommand {
         });
     }
 
-    @Command(name = "snapshot", description = "Take a snapshot, and remove old entries of the log.", mixinStandardHelpOptions = true)
+    @Command(name = "snapshot", description = "Take a snapshot and compact the log.", mixinStandardHelpOptions = true)
     int snapshot(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
-            @Option(names = "--member", paramLabel = "ID", description = "Only on this member (default: on all that run the group).") @Nullable String member)
+            @Option(names = "--member", paramLabel = "ID", description = "Only this member (default: all that run the group).") @Nullable String member)
             throws IOException, InterruptedException {
         return options.run(admin -> {
             GroupSurvey survey = admin.show(group);
@@ -116,11 +116,11 @@ public final class GroupsCommand {
         });
     }
 
-    @Command(name = "export", description = "Write a backup of a group into a host's directory for exports.", mixinStandardHelpOptions = true)
+    @Command(name = "export", description = "Back up a group to a host's export directory.", mixinStandardHelpOptions = true)
     int export(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
-            @Parameters(paramLabel = "NAME", description = "The name of the file. It replaces a file of that name.") String name,
-            @Option(names = "--member", paramLabel = "ID", description = "On this member (default: the leader, or the latest log).") @Nullable String member)
+            @Parameters(paramLabel = "NAME", description = "File name. Overwrites an existing file.") String name,
+            @Option(names = "--member", paramLabel = "ID", description = "Member to export (default: the leader, or the member with the latest log).") @Nullable String member)
             throws IOException, InterruptedException {
         return options.run(admin -> {
             long id = chosen(admin.show(group), group, member);
@@ -135,11 +135,11 @@ public final class GroupsCommand {
         return options.run(admin -> GroupOutputs.comparison(group, admin.compare(group)));
     }
 
-    @Command(name = "recover", description = "Print the plan to continue a group that has lost its majority. Acts only with --confirm, and may then lose writes.", mixinStandardHelpOptions = true)
+    @Command(name = "recover", description = "Print a disaster recovery plan for a group that has lost quorum. Executes it only with --confirm, which may lose writes.", mixinStandardHelpOptions = true)
     int recover(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
-            @Option(names = "--member", paramLabel = "ID", description = "On this survivor (default: the latest log).") @Nullable String member,
-            @Option(names = "--confirm", paramLabel = "PLAN", description = "Carry out the plan with this ID, unless it is outdated.") @Nullable String plan)
+            @Option(names = "--member", paramLabel = "ID", description = "Survivor to recover from (default: the one with the latest log).") @Nullable String member,
+            @Option(names = "--confirm", paramLabel = "PLAN", description = "Execute this plan, unless it is outdated.") @Nullable String plan)
             throws IOException, InterruptedException {
         Long survivor = member == null ? null : GroupsOptions.id("--member", member);
         if (plan == null) {

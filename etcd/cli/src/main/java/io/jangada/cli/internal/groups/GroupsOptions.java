@@ -22,22 +22,22 @@ import picocli.CommandLine.Option;
 
 /** The flags that all commands of {@code jangada groups} have. */
 final class GroupsOptions {
-    @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "The client services of some hosts; they name the others.")
+    @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "Client service addresses of some hosts; the rest are discovered.")
     private List<String> hosts = new ArrayList<>();
 
-    @Option(names = "--cluster-id", paramLabel = "ID", description = "The ID of the cluster, in hexadecimal.")
+    @Option(names = "--cluster-id", paramLabel = "ID", description = "Hexadecimal cluster ID.")
     private String clusterId = "";
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "Use TLS, and trust these authorities.")
+    @Option(names = "--cacert", paramLabel = "FILE", description = "Use TLS with this CA file.")
     private @Nullable Path authority;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "Use TLS, and show this certificate.")
+    @Option(names = "--cert", paramLabel = "FILE", description = "Use mTLS with this client certificate.")
     private @Nullable Path certificate;
 
-    @Option(names = "--key", paramLabel = "FILE", description = "The key of that certificate.")
+    @Option(names = "--key", paramLabel = "FILE", description = "The certificate's private key.")
     private @Nullable Path key;
 
-    @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "How long to try (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "Timeout, including retries (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
     @Option(names = {"-w",

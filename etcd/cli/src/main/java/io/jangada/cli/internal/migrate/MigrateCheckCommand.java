@@ -12,12 +12,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** See {@link Check}. */
-@Command(name = "check", description = "Say what would stand in the way of a move from the source to the target.", mixinStandardHelpOptions = true)
+@Command(name = "check", description = "Report anything that would block the migration.", mixinStandardHelpOptions = true)
 public final class MigrateCheckCommand implements Callable<Integer> {
     @Mixin
     private MoveOptions options = new MoveOptions();
 
-    @Option(names = "--sample", paramLabel = "DURATION", defaultValue = "5s", converter = GoDurationConverter.class, description = "How long to count the writes of the source (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--sample", paramLabel = "DURATION", defaultValue = "5s", converter = GoDurationConverter.class, description = "How long to sample the source's write rate (default: ${DEFAULT-VALUE}).")
     private Duration sample = Duration.ZERO;
 
     @Override

@@ -11,18 +11,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** See {@link Follow}. */
-@Command(name = "follow", description = "Fill the target from the source, and keep it current until a switch. After an interruption, run it again.", mixinStandardHelpOptions = true)
+@Command(name = "follow", description = "Copy the source to the target, and replicate changes until the switch. If interrupted, run it again.", mixinStandardHelpOptions = true)
 public final class MigrateFollowCommand implements Callable<Integer> {
     @Mixin
     private MoveOptions options = new MoveOptions();
 
-    @Option(names = "--hash-interval", paramLabel = "DURATION", defaultValue = "5m", converter = GoDurationConverter.class, description = "The time between two comparisons of the hashes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--hash-interval", paramLabel = "DURATION", defaultValue = "5m", converter = GoDurationConverter.class, description = "Interval between hash comparisons (default: ${DEFAULT-VALUE}).")
     private Duration hashInterval = Duration.ZERO;
 
-    @Option(names = "--dest-unguarded", description = "Accept an etcd without users as the target. It cannot refuse other writers, so no client may use it.")
+    @Option(names = "--dest-unguarded", description = "Accept an etcd without users as the target. It cannot refuse other writers, so keep all clients away.")
     private boolean mayBeUnguarded;
 
-    @Option(names = "--trust-revision", paramLabel = "N", description = "Follow without a proof if the target is at revision N. If the source was restored, the target loses the later writes.")
+    @Option(names = "--trust-revision", paramLabel = "N", description = "Follow without verification if the target is at revision N. If the source was restored, the target loses the later writes.")
     private long trustedRevision;
 
     @Override

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** See {@link Switch}. */
-@Command(name = "switch", description = "Stop the writes of the source, compare both clusters, and open the target. \"migrate follow\" must run. After an interruption, run it again.", mixinStandardHelpOptions = true)
+@Command(name = "switch", description = "Stop writes on the source, compare both clusters, and open the target. Requires a running \"migrate follow\". If interrupted, run it again.", mixinStandardHelpOptions = true)
 public final class MigrateSwitchCommand implements Callable<Integer> {
     @Mixin
     private MoveOptions options = new MoveOptions();
@@ -24,16 +24,16 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
     @Option(names = "--max-pause", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, description = "Reopen the source if the comparison takes longer (default: ${DEFAULT-VALUE}).")
     private Duration pauseMax = Duration.ZERO;
 
-    @Option(names = "--wait", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "How long to wait for the target to catch up, or for a cluster to answer (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--wait", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "Timeout for the target to catch up, or for a cluster to respond (default: ${DEFAULT-VALUE}).")
     private Duration patience = Duration.ZERO;
 
-    @Option(names = "--abort", description = "Only reopen the source, after a switch that was interrupted.")
+    @Option(names = "--abort", description = "Only reopen the source after an interrupted switch.")
     private boolean aborts;
 
-    @Option(names = "--without-source", description = "Open a target whose source is lost for good. You lose the writes that it had not received.")
+    @Option(names = "--without-source", description = "Fail over from a permanently lost source. You lose the writes that the target has not received.")
     private boolean isSourceLost;
 
-    @Option(names = "--force", description = "Close the source and open the target although they differ. This deletes no key.")
+    @Option(names = "--force", description = "Switch even if the clusters differ. Deletes no keys.")
     private boolean isForced;
 
     @Spec

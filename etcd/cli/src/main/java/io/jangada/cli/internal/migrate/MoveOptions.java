@@ -21,13 +21,13 @@ final class MoveOptions {
     @Mixin
     private ClientOptions source = new ClientOptions();
 
-    @Option(names = "--dest-endpoints", split = ",", required = true, paramLabel = "[https://]HOST:PORT", description = "The members of the target; --endpoints has those of the source.")
+    @Option(names = "--dest-endpoints", split = ",", required = true, paramLabel = "[https://]HOST:PORT", description = "Target endpoints; --endpoints names the source.")
     private List<String> endpoints = List.of();
 
     @Mixin
     private Destination target = new Destination();
 
-    @Option(names = "--temp-dir", paramLabel = "DIRECTORY", defaultValue = "${sys:java.io.tmpdir}", description = "Needs room for one snapshot, and for the events that wait (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--temp-dir", paramLabel = "DIRECTORY", defaultValue = "${sys:java.io.tmpdir}", description = "Needs free space for one snapshot and queued events (default: ${DEFAULT-VALUE}).")
     private Path tempDir = Path.of("");
 
     /** Runs {@code work}, and returns exit code 0. */

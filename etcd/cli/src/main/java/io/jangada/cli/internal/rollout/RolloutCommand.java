@@ -24,13 +24,13 @@ public final class RolloutCommand implements Callable<Integer> {
     @Option(names = "--release", required = true, paramLabel = "NAME", description = "The Helm release.")
     private String release = "";
 
-    @Option(names = "--members", required = true, paramLabel = "N", description = "How many members it should have.")
+    @Option(names = "--members", required = true, paramLabel = "N", description = "Desired number of members.")
     private int wanted;
 
-    @Option(names = "--peer-url", required = true, paramLabel = "URL", description = "The peer URL of a pod; once for each pod that the release can have, in order.")
+    @Option(names = "--peer-url", required = true, paramLabel = "URL", description = "A pod's peer URL. Specify it once for every possible pod of the release, in order.")
     private List<String> peerUrls = new ArrayList<>();
 
-    @Option(names = "--service-account", required = true, paramLabel = "DIRECTORY", description = "Where the files of the pod's service account are.")
+    @Option(names = "--service-account", required = true, paramLabel = "DIRECTORY", description = "Directory with the pod's service account files.")
     private Path account = Path.of("");
 
     @Option(names = "--shrink", description = "Only remove the surplus members, while their pods still exist.")

@@ -17,13 +17,13 @@ import picocli.CommandLine.Parameters;
 
 /** Shows what fills the quota. */
 @Command(name = "du", description = {
-    "Show what fills the quota, by prefix and by key.", "",
-    "The sizes include the history and deleted keys. With authentication, you need the role root."}, mixinStandardHelpOptions = true)
+    "Show quota usage by prefix and key.", "",
+    "Sizes include history and deleted keys. With authentication, requires the root role."}, mixinStandardHelpOptions = true)
 public final class DuCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Measure only the keys with this prefix.")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Measure only this prefix.")
     private String prefix = "";
 
     @Override

@@ -30,34 +30,34 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** See {@link Undo}. The flags that this class declares have no environment variables. */
-@Command(name = "undo", description = "Put deleted keys back as they were, in a running Jangada or etcd. Without --at, list the recent deletions.", mixinStandardHelpOptions = true)
+@Command(name = "undo", description = "Restore deleted keys in a running Jangada or etcd cluster. Without --at, list recent deletions.", mixinStandardHelpOptions = true)
 public final class UndoCommand implements Callable<Integer> {
     private static final int LISTED_MAX = 100_000;
 
-    @Parameters(paramLabel = "KEY", description = "The key, or the prefix.")
+    @Parameters(paramLabel = "KEY", description = "Key or prefix.")
     private String key = "";
 
-    @Option(names = "--prefix", description = "All keys that begin with KEY.")
+    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
     private boolean isPrefix;
 
-    @Option(names = "--at", paramLabel = "TIME|REVISION", description = "A moment before the deletion: a revision or, with --backup, a time such as 10m or 14:05.")
+    @Option(names = "--at", paramLabel = "TIME|REVISION", description = "A revision before the deletion or, with --backup, a time such as 10m or 14:05.")
     private @Nullable String at;
 
-    @Option(names = "--backup", paramLabel = "DEST", description = "Read the past from this backup. "
+    @Option(names = "--backup", paramLabel = "DEST", description = "Read history from this backup. "
             + DestinationOptions.DEST)
     private @Nullable String backup;
 
-    @Option(names = "--chain", paramLabel = "N", description = "Use this chain of the backup, even if it has another cluster or history.")
+    @Option(names = "--chain", paramLabel = "N", description = "Use this backup chain, even if its cluster or history differs.")
     private long chain;
 
-    @Option(names = "--yes", description = "Write without asking.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean isConfirmed;
 
-    @Option(names = "--overwrite", description = "Also put back the keys that have another value or lease now.")
+    @Option(names = "--overwrite", description = "Also restore keys whose value or lease has changed.")
     private boolean overwrites;
 
     @Option(names = "--limit", paramLabel = "N", defaultValue = ""
-            + Undo.LISTED_DEFAULT, description = "How many deletions to list (default: ${DEFAULT-VALUE}).")
+            + Undo.LISTED_DEFAULT, description = "Maximum deletions to list (default: ${DEFAULT-VALUE}).")
     private int listedMax;
 
     @Mixin
