@@ -18,10 +18,10 @@ final class TagsReference {
     static String text() throws ReflectiveOperationException {
         String retired = PeerMessage.Tags.RETIRED.stream().sorted().map(String::valueOf)
                 .collect(Collectors.joining(", ", "The tags ", " are retired.\n\n"));
-        return Markdown.section("Messages between members", table(PeerMessage.Tags.TABLE) + retired)
-                + Markdown.section("The server's questions", table(ServerQuestion.Tags.TABLE))
+        return Markdown.section("Control messages", table(PeerMessage.Tags.TABLE) + retired)
+                + Markdown.section("Requests between servers", table(ServerQuestion.Tags.TABLE))
                 + Markdown.section("Frames between members", frames())
-                + Markdown.section("Messages of the library's client",
+                + Markdown.section("Library client messages",
                         table((MessageTable<?>) field(Frames.class, "TABLE").get(null)));
     }
 

@@ -54,9 +54,9 @@ class ThreadsTest {
 
     @Test
     void blockingCallsAreMadeWhereTheTableSays() throws IOException {
-        assertThat(callers(LOOKS_NAMES_UP)).isEqualTo(named("| look-up of a name"));
-        assertThat(callers(FORCES)).isEqualTo(named("| force of a file"));
-        assertThat(callers(ASKS_ROCKSDB)).isEqualTo(named("| open, flush or merge"));
+        assertThat(callers(LOOKS_NAMES_UP)).isEqualTo(named("| DNS lookup"));
+        assertThat(callers(FORCES)).isEqualTo(named("| fsync"));
+        assertThat(callers(ASKS_ROCKSDB)).isEqualTo(named("| RocksDB"));
     }
 
     private static Stream<JavaCodeUnit> units() {
