@@ -1,0 +1,85 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server;
+
+import static io.jangada.server.ReleasedGroupWriter.CLUSTER_ID;
+import static io.jangada.server.ReleasedGroupWriter.SESSIONS;
+import static io.jangada.server.ReleasedGroupWriter.group;
+import static io.jangada.server.ReleasedGroupWriter.open;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.Consistency;
+import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.SessionAnswer;
+import io.jangada.raftnode.sessions.SessionCommand;
+import io.jangada.server.ReleasedGroupWriter.Text;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The library opens the files that {@link ReleasedGroupWriter} has written with each release. */
+class ReleasedGroupTest {
+
+    static List<ReleasedData> releasesWithExports() throws IOException {
+        return ReleasedData.all().stream().filter(release -> release.version() >= 3).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.jangada.server.ReleasedData#all")
+    void groupRestartsFromItsSnapshotAndLog(ReleasedData release, @TempDir Path directory)
+            throws IOException {
+        release.extract(directory, "library");
+        Text text = new Text();
+
+        try (RaftHost host = open(CLUSTER_ID, directory.resolve("library/host"))) {
+            assertHasStateAndSessions(host.start(group(host), text.machine()), directory);
+        }
+
+        assertThat(text.loaded()).as("the snapshot").startsWith(SESSIONS.getFirst())
+                .doesNotContain(SESSIONS.getLast());
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithExports")
+    void newClusterStartsFromTheExport(ReleasedData release, @TempDir Path directory)
+            throws IOException {
+        release.extract(directory, "library");
+
+        try (RaftHost host = open(CLUSTER_ID + 1, directory.resolve("new"))) {
+            assertHasStateAndSessions(host.startFrom(directory.resolve("library/export"),
+                    group(host), new Text().machine()), directory);
+        }
+    }
+
+    /* Retries the last call of each session, which must return the stored result. The retries carry the time 0, so that the sessions do
+     * not expire as the archive ages. */
+    private static void assertHasStateAndSessions(RaftNode<SessionAnswer<String>> node,
+            Path directory) throws IOException {
+        node.read(Consistency.LINEARIZABLE).join(); // Waits for the election.
+        List<String> lastCalls = Files.readAllLines(directory.resolve("library/last-calls"));
+        for (int i = 0; i < SESSIONS.size(); i++) {
+            String[] words = lastCalls.get(i).split(" ", 2);
+            long session = Long.parseLong(words[0]);
+            long number = Long.parseLong(words[1]);
+            assertReturns(node,
+                    new SessionCommand.Call(session, number, number, 0, Bytes.utf8("retry")),
+                    String.join("", SESSIONS.subList(0, i + 1)));
+        }
+        assertReturns(node, new SessionCommand.Plain(Bytes.utf8("!")),
+                String.join("", SESSIONS) + "!");
+    }
+
+    private static void assertReturns(RaftNode<SessionAnswer<String>> node, SessionCommand command,
+            String text) {
+        assertThat(node.propose(command.encode()).join()).isInstanceOfSatisfying(
+                ProposalResult.Applied.class,
+                applied -> assertThat(applied.result())
+                        .isEqualTo(new SessionAnswer.Answered<>(text)));
+    }
+}
