@@ -2,7 +2,6 @@
 package io.jangada.archtest;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,8 +24,12 @@ class ReleasedApiTest {
         return Checkout.releases().stream().map(Checkout.Release::commit).toList();
     }
 
-    static List<String> earlierReleases() throws IOException {
-        return releases().subList(0, releases().size() - 1);
+    /** The short test compiles the last release, so that release is compared again only if its jars were kept. */
+    static List<String> earlierOrKeptReleases() throws IOException {
+        String last = releases().getLast();
+        return releases().stream()
+                .filter(release -> !release.equals(last) || Files.isDirectory(kept(release)))
+                .toList();
     }
 
     @Test
@@ -38,23 +41,12 @@ class ReleasedApiTest {
     /** Compares with the jars that users have. If nobody has kept them, it compiles the sources. */
     @Tag("thorough")
     @ParameterizedTest
-    @MethodSource("earlierReleases")
-    void nothingOfAnEarlierReleaseIsGoneOrChanged(String release, @TempDir Path directory)
+    @MethodSource("earlierOrKeptReleases")
+    void nothingOfAnyReleaseIsGoneOrChanged(String release, @TempDir Path directory)
             throws Exception {
         compare(release, Files.isDirectory(kept(release))
                 ? Jars.in(kept(release))
                 : ReleasedSources.build(release, directory), directory);
-    }
-
-    @Tag("thorough")
-    @Test
-    void nothingInTheKeptJarsOfTheLastReleaseIsGoneOrChanged(@TempDir Path directory)
-            throws Exception {
-        String release = releases().getLast();
-        assumeTrue(Files.isDirectory(kept(release)),
-                "needs the released jars in " + kept(release) + ", or -Dcompat.dir=FOLDER");
-
-        compare(release, Jars.in(kept(release)), directory);
     }
 
     private static Path kept(String release) {
