@@ -16,6 +16,9 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Runs scripts against the core, and compares the output byte by byte. Each file is one test. */
 class ConformanceTest {
+    private static final String HOW_TO_GET_TRACES = "needs etcd's traces, which are optional: run"
+            + " \"git clone https://github.com/etcd-io/raft ../etcd-raft\" and"
+            + " \"git -C ../etcd-raft checkout cdfbeed3149e\", then add -Dconformance.dir=../etcd-raft";
 
     /** Our own scripts. Each begins with a comment that tells its story. */
     @TestFactory
@@ -26,16 +29,16 @@ class ConformanceTest {
     /** The test data of etcd's raft library, which are not in this repository. */
     @TestFactory
     Stream<DynamicTest> recordedTraces() throws IOException {
-        Path folder = Path.of(System.getProperty("conformance.dir", "../../../shared/conformance"))
+        String named = System.getProperty("conformance.dir");
+        Path folder = Path.of("../..").resolve(named == null ? "../shared/conformance" : named)
                 .toAbsolutePath().normalize();
-        return Files.isDirectory(folder)
+        return named != null || Files.isDirectory(folder)
                 ? testsIn(folder)
-                : Stream.of(dynamicTest("all traces", () -> abort(
-                        "needs the test data of etcd-io/raft in " + folder
-                                + ", or -Dconformance.dir=FOLDER")));
+                : Stream.of(dynamicTest("all traces", () -> abort(HOW_TO_GET_TRACES)));
     }
 
     private static Stream<DynamicTest> testsIn(Path folder) throws IOException {
+        assertThat(folder).isDirectory();
         List<Path> files = ConformanceRunner.files(folder);
         assertThat(files).as("scripts in %s", folder).isNotEmpty();
         return files.stream()
