@@ -1,0 +1,61 @@
+# Runs the commands of CONTRIBUTING.md. .ci/scripts checks this file with actionlint; the workflow has not yet run on GitHub.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch: # A manual run includes all suites.
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  # A contributor's build: the oldest supported JDK, no root, and no extra tools.
+  verify:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The tests build earlier releases from the history.
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 21
+          cache: maven
+      - run: mvn -B -ntp verify
+
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      image: debian:12 # .ci/tools needs Debian and root.
+      # The tests mount file systems, create network namespaces, attach strace and start Chromium.
+      options: --privileged --init --shm-size 1g
+    env:
+      LANG: C.UTF-8
+    steps:
+      # Without git, the checkout would be an archive without history.
+      - name: Install the base tools
+        run: |
+          apt-get update -q
+          DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends ca-certificates git iproute2 maven openssl procps
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: mamba-org/setup-micromamba@v2 # .ci/tools installs some programs from conda-forge.
+        with:
+          init-shell: none
+      - run: .ci/run ${{ github.event_name == 'workflow_dispatch' && '--all' || '' }}
