@@ -75,7 +75,8 @@ public final class VirtualMember {
     /** Starts the member {@code id} of {@code members}. All members that run on {@code hub} share the virtual time. */
     public LocalMember startOn(LoopbackHub hub, long id, List<Long> members, MvccStore store,
             StateMachine<ApplyResult> machine) throws Exception {
-        RaftHost host = RaftHost.builder(1, id, Path.of("/member")).disk(new MemoryDisk())
+        RaftHost host = RaftHost.builder(1, id, Path.of("/member"))
+                .disk(MemoryDisk.withWindowsRules())
                 .wal(new WalConfig(1 << 16, RECORD_BYTES_MAX, 1 << 15))
                 .network(hub.join(id, loop("wires"))).loops(applyPause)
                 .random(new SplittableRandom(id)).open();

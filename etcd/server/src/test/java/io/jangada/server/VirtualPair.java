@@ -51,7 +51,8 @@ public final class VirtualPair {
     }
 
     private LocalMember start(long id) throws Exception {
-        RaftHost host = RaftHost.builder(1, id, Path.of("/member")).disk(new MemoryDisk())
+        RaftHost host = RaftHost.builder(1, id, Path.of("/member"))
+                .disk(MemoryDisk.withWindowsRules())
                 .wal(new WalConfig(1 << 16, RECORD_BYTES_MAX, 1 << 15))
                 .network(hub.join(id, wires)).loops(loops).random(new SplittableRandom(id)).open();
         return new LocalMember(ServerConfig.builder("m", Path.of("/unused")).build(), 1, id, store,

@@ -71,7 +71,7 @@ final class Cluster {
         this.options = options;
         for (long id = 1; id <= size; id++) {
             members.add(new Member(id, List.of()));
-            disks.put(id, new MemoryDisk());
+            disks.put(id, MemoryDisk.withWindowsRules());
         }
     }
 
@@ -99,7 +99,7 @@ final class Cluster {
 
     /** Opens the host of a member that does not run, without a group. */
     RaftHost open(long id) throws IOException {
-        MemoryDisk disk = disks.computeIfAbsent(id, ignored -> new MemoryDisk());
+        MemoryDisk disk = disks.computeIfAbsent(id, ignored -> MemoryDisk.withWindowsRules());
         stalls.watch(id, disk);
         peers.put(id, new KnownPeers(hub.join(id, wires)));
         return hostOptions.apply(RaftHost.builder(7, id, Path.of("/member")))

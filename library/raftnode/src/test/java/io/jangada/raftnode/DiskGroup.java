@@ -88,7 +88,7 @@ final class DiskGroup {
     /** A member, over all its restarts. */
     final class Peer {
         final long id;
-        final MemoryDisk disk = new MemoryDisk();
+        final MemoryDisk disk = MemoryDisk.withWindowsRules();
         final CountedWrites written = new CountedWrites();
         Function<Disk, DiskJournal> journals = DiskJournal::new;
         DiskJournal journal = new DiskJournal(disk);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -117,17 +118,10 @@ public final class SnapshotStore implements AutoCloseable {
     public Optional<SnapshotFile> newest(long group) throws IOException {
         for (String name : names.newestFirst(group)) {
             Path path = directory.resolve(name);
-            try (DiskFile file = disk.open(path)) {
-                SnapshotInput.Verified whole = SnapshotInput.verify(file, path);
-                SnapshotHeader header = whole.header();
-                checkOwner(header, path);
-                checkName(header, path);
-                return Optional.of(new SnapshotFile(disk, path, header, file.bytes(),
-                        whole.contentId()));
+            try {
+                return Optional.of(verified(path));
             } catch (SnapshotDamagedException damaged) {
                 setAside(path, damaged);
-                names.remove(name);
-                names.add(name + BROKEN_SUFFIX);
             } catch (NoSuchFileException missing) {
                 if (disk.exists(path)) {
                     throw missing; // A link without a target, such as a volume that is not mounted.
@@ -136,6 +130,16 @@ public final class SnapshotStore implements AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    private SnapshotFile verified(Path path) throws IOException {
+        try (DiskFile file = disk.open(path)) {
+            SnapshotInput.Verified whole = SnapshotInput.verify(file, path);
+            SnapshotHeader header = whole.header();
+            checkOwner(header, path);
+            checkName(header, path);
+            return new SnapshotFile(disk, path, header, file.bytes(), whole.contentId());
+        }
     }
 
     /** The damaged files, which were renamed for later analysis. */
@@ -262,14 +266,39 @@ public final class SnapshotStore implements AutoCloseable {
             throws IOException {
         checkOpen();
         Path path = path(header);
+        SnapshotFile file = new SnapshotFile(disk, path, header, temporary.bytes(), contentId);
         try {
             temporary.commitAs(path);
+        } catch (AccessDeniedException refused) {
+            if (!disk.exists(path) || !disk.exists(temporary.path())) {
+                throw refused;
+            }
+            file = commitOverOpenFile(temporary.path(), file).orElseThrow(() -> refused);
         } finally { // After a failure, the file may have its name too.
             names.add(stem(header.group(), header.id()) + SUFFIX);
         }
         names.remove(String.valueOf(temporary.path().getFileName()));
         retain(header.group());
-        return new SnapshotFile(disk, path, header, temporary.bytes(), contentId);
+        return file;
+    }
+
+    /*
+     * Windows cannot replace an open file, such as a snapshot that is being sent. That file has the state at the same entry (law 9), so the
+     * store keeps it if it is intact. If the store moved an intact file away first, a crash could leave the group without a snapshot.
+     */
+    private Optional<SnapshotFile> commitOverOpenFile(Path temporary, SnapshotFile written)
+            throws IOException {
+        SnapshotFile kept = written;
+        try {
+            kept = verified(written.path());
+        } catch (SnapshotDamagedException damaged) {
+            setAside(written.path(), damaged);
+            disk.rename(temporary, written.path());
+        } finally {
+            disk.delete(temporary);
+        }
+        disk.syncDirectory(directory);
+        return kept.confState().equals(written.confState()) ? Optional.of(kept) : Optional.empty();
     }
 
     void checkOwner(SnapshotHeader header, Path path) throws WalIdentityException {
@@ -291,6 +320,8 @@ public final class SnapshotStore implements AutoCloseable {
                 damaged.getMessage());
         disk.rename(path, path.resolveSibling(path.getFileName() + BROKEN_SUFFIX));
         disk.syncDirectory(directory);
+        names.remove(String.valueOf(path.getFileName()));
+        names.add(path.getFileName() + BROKEN_SUFFIX);
     }
 
     /* A failed deletion of older files does not matter: the new file is complete. */

@@ -68,7 +68,7 @@ public final class SnapshotWriter extends OutputStream {
 
     /**
      * Makes the file durable and gives it its name. Deletes older files that the store does not
-     * retain.
+     * retain. If a snapshot of the same entry is open and the file system cannot replace it, as on Windows, this returns that snapshot.
      *
      * @throws IllegalStateException after commit or abort
      */

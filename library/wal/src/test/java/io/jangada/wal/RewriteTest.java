@@ -56,7 +56,7 @@ class RewriteTest {
 
     @Test
     void theSegmentsDependOnTheLiveEntries() throws IOException {
-        MemoryDisk disk = new MemoryDisk();
+        MemoryDisk disk = MemoryDisk.withWindowsRules();
         try (Wal wal = begin(disk)) {
             beBusy(wal, 100, 2_500);
 
@@ -69,7 +69,7 @@ class RewriteTest {
     @Test
     void aCopyMayBeLargerThanABatchAndASegment() throws IOException {
         live.addAll(WalFixture.entries(2, 5, 44, 60_000));
-        MemoryDisk disk = new MemoryDisk();
+        MemoryDisk disk = MemoryDisk.withWindowsRules();
         try (Wal wal = begin(disk)) {
             beBusy(wal, 250, 60_000);
         }
@@ -79,7 +79,7 @@ class RewriteTest {
 
     @Test
     void aCrashAtAnyOperationLosesNothing() throws IOException {
-        MemoryDisk counted = new MemoryDisk();
+        MemoryDisk counted = MemoryDisk.withWindowsRules();
         Wal whole = begin(counted);
         long first = counted.operations();
         beBusy(whole, ROUNDS, 2_500);
@@ -87,7 +87,7 @@ class RewriteTest {
 
         for (long at = first + 1; at <= counted.operations(); at++) {
             for (Tear tear : List.of(Tear.LOSE_ALL, Tear.KEEP_ALL, Tear.KEEP_EVEN)) {
-                MemoryDisk disk = new MemoryDisk();
+                MemoryDisk disk = MemoryDisk.withWindowsRules();
                 Wal wal = begin(disk);
                 disk.crashAt(at);
                 try {
@@ -104,7 +104,7 @@ class RewriteTest {
 
     @Test
     void aDamagedEntryIsNotCopiedAndTheOtherGroupsGoOn() throws IOException {
-        MemoryDisk disk = new MemoryDisk();
+        MemoryDisk disk = MemoryDisk.withWindowsRules();
         try (Wal wal = begin(disk)) {
             try (DiskFile file = disk.open(WalFixture.segment(1))) {
                 file.write(ByteBuffer.wrap(new byte[]{1, 2, 3}), 200);
@@ -121,7 +121,7 @@ class RewriteTest {
     /** Seed 3201695974: a blocked group released its entries, and no later write began a segment. */
     @Test
     void logReturnsToItsBoundWithoutFurtherWrites() throws IOException {
-        MemoryDisk disk = new MemoryDisk();
+        MemoryDisk disk = MemoryDisk.withWindowsRules();
         try (Wal wal = begin(disk)) {
             wal.limit(4096, new SpaceListener() {
                 @Override

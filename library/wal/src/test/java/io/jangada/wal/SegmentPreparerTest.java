@@ -28,7 +28,7 @@ final class SegmentPreparerTest {
     /** Four steps and a part of a write. */
     private static final int BYTES = (512 << 10) + 1000;
 
-    private MemoryDisk disk = new MemoryDisk();
+    private MemoryDisk disk = MemoryDisk.withWindowsRules();
 
     @Test
     void aNewFileTakesAllItsSpaceAtOnce() throws IOException {
@@ -118,7 +118,7 @@ final class SegmentPreparerTest {
     }
 
     private SegmentPreparer preparer(Executor background) {
-        disk = new MemoryDisk();
+        disk = MemoryDisk.withWindowsRules();
         disk.createDirectories(DIRECTORY);
         return new SegmentPreparer(disk, DIRECTORY, BYTES, background);
     }

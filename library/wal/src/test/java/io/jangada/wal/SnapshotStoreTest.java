@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -42,7 +43,7 @@ class SnapshotStoreTest {
     /** Held, so that the level stays: hundreds of files are damaged on purpose. */
     private static final Logger QUIET = Logger.getLogger(SnapshotStore.class.getName());
 
-    private final MemoryDisk disk = new MemoryDisk();
+    private final MemoryDisk disk = MemoryDisk.withWindowsRules();
 
     @BeforeAll
     static void quiet() {
@@ -221,7 +222,7 @@ class SnapshotStoreTest {
         }
         ByteBuffer content = content(file);
         for (int bytes = 0; bytes < file.bytes(); bytes++) {
-            MemoryDisk cut = new MemoryDisk();
+            MemoryDisk cut = MemoryDisk.withWindowsRules();
             try (DiskFile shorter = cut.create(file.path())) {
                 shorter.write(content.duplicate().limit(bytes), 0);
             }
@@ -244,14 +245,14 @@ class SnapshotStoreTest {
 
     @Test
     void aCrashAtEveryOperationLeavesTheOldOrTheNewOne() throws IOException {
-        MemoryDisk dry = new MemoryDisk();
+        MemoryDisk dry = MemoryDisk.withWindowsRules();
         write(SnapshotStore.open(dry, DIRECTORY, IDENTITY, 1), 1, ID, state(50));
         long before = dry.operations();
         write(SnapshotStore.open(dry, DIRECTORY, IDENTITY, 1), 1, new EntryId(2, 20), state(3000));
         long after = dry.operations();
         for (long at = before + 1; at <= after + 1; at++) {
             for (int pattern = 0; pattern < 8; pattern++) {
-                MemoryDisk crashing = new MemoryDisk();
+                MemoryDisk crashing = MemoryDisk.withWindowsRules();
                 write(SnapshotStore.open(crashing, DIRECTORY, IDENTITY, 1), 1, ID, state(50));
                 crashing.crashAt(at);
                 boolean committed = false;
@@ -310,7 +311,7 @@ class SnapshotStoreTest {
     @Test
     void aReceivedOneIsTheSameFile() throws IOException {
         SnapshotFile sent = write(open(), 1, ID, state(100_000));
-        MemoryDisk theirs = new MemoryDisk();
+        MemoryDisk theirs = MemoryDisk.withWindowsRules();
         SnapshotStore store = SnapshotStore.open(theirs, DIRECTORY, new WalIdentity(0xc1, 2), 1);
 
         try (SnapshotReceiver receiver = store.receive(1, ID); SnapshotFile.Raw raw = sent.raw()) {
@@ -333,7 +334,7 @@ class SnapshotStoreTest {
         ByteBuffer good = content(sent);
         ByteBuffer flipped = ByteBuffer.allocate(good.remaining()).put(good.duplicate()).flip();
         flipped.put(500, (byte) (flipped.get(500) ^ 1));
-        MemoryDisk theirs = new MemoryDisk();
+        MemoryDisk theirs = MemoryDisk.withWindowsRules();
         SnapshotStore store = SnapshotStore.open(theirs, DIRECTORY, new WalIdentity(0xc1, 2), 1);
         SnapshotStore foreign = SnapshotStore.open(theirs, DIRECTORY, new WalIdentity(0xc2, 2), 1);
 
@@ -427,5 +428,45 @@ class SnapshotStoreTest {
         store.release(held);
         write(store, 5, new EntryId(2, 14), state(4));
         assertThat(read(held)).as("held once more").isEqualTo(state(100));
+    }
+
+    @Test
+    void openSnapshotOfTheSameEntryIsKept() throws IOException {
+        SnapshotStore store = open();
+        SnapshotFile sent = write(store, 5, ID, state(100));
+        try (InputStream sending = sent.open()) {
+            SnapshotFile again = write(store, 5, ID, state(101));
+
+            assertThat(again.contentId()).isEqualTo(sent.contentId());
+            assertThat(again.bytes()).isEqualTo(sent.bytes());
+            assertThat(read(receive(store, sent))).isEqualTo(state(100));
+            assertThat(sending.readAllBytes()).isEqualTo(state(100));
+        }
+        assertThat(disk.afterCrash().list(DIRECTORY)).map(DIRECTORY::resolve)
+                .containsExactly(sent.path());
+    }
+
+    @Test
+    void openSnapshotOfTheSameEntryIsSetAsideIfItIsCorrupt() throws IOException {
+        SnapshotStore store = open();
+        SnapshotFile sent = write(store, 5, ID, state(100));
+        disk.flipBit(sent.path(), sent.bytes() - 50, 0);
+        SnapshotFile.Raw sending = sent.raw();
+        try (sending) {
+            write(store, 5, ID, state(101));
+        }
+        assertThat(read(store.newest(5).orElseThrow())).isEqualTo(state(101));
+        assertThat(store.broken()).hasSize(1);
+    }
+
+    @Test
+    void openSnapshotWithOtherMembersIsNoSubstitute() throws IOException {
+        SnapshotStore store = open();
+        SnapshotFile.Raw sending = write(store, 5, ID, state(100)).raw();
+        try (sending;
+                SnapshotWriter other = store.begin(5, ID, ConfState.ofVoters(List.of(1L)), 0)) {
+            assertThatThrownBy(other::commit).isInstanceOf(AccessDeniedException.class);
+        }
+        assertThat(disk.list(DIRECTORY)).hasSize(1);
     }
 }

@@ -32,7 +32,7 @@ class WalFaultTest {
     /** Waits for room as a member does, which tries again. */
     private static final class Patient extends WalScript {
         Patient() {
-            super(new MemoryDisk());
+            super(MemoryDisk.withWindowsRules());
         }
 
         @Override
@@ -81,7 +81,7 @@ class WalFaultTest {
     /* As in a file with holes, or one that is copied on write. */
     @Test
     void whatIsAppendedWhileABatchWaitsForRoomComesBehindIt() throws IOException {
-        MemoryDisk disk = new MemoryDisk();
+        MemoryDisk disk = MemoryDisk.withWindowsRules();
         try (Wal wal = WalFixture.open(disk).wal()) {
             wal.append(1, new HardState(3, 1, 0), entries(3, 1, 3, 600));
             disk.faults(noRoom(DiskFault.Done.A_PART));
@@ -99,7 +99,7 @@ class WalFaultTest {
     @ParameterizedTest
     @EnumSource
     void aLogThatIsClosedWhileItWaitsForRoomOpensAgain(DiskFault.Done done) throws IOException {
-        MemoryDisk disk = new MemoryDisk();
+        MemoryDisk disk = MemoryDisk.withWindowsRules();
         try (Wal wal = WalFixture.open(disk).wal()) {
             wal.append(1, new HardState(3, 1, 0), entries(3, 1, 1, 600));
             wal.force();
@@ -126,7 +126,7 @@ class WalFaultTest {
         private final List<List<WalRecovery.Group>> history = new ArrayList<>();
 
         Remembering() {
-            super(new MemoryDisk());
+            super(MemoryDisk.withWindowsRules());
             history.add(List.of());
         }
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WalTest {
     private static final HardState HARD_STATE = new HardState(3, 2, 1);
 
-    private final MemoryDisk disk = new MemoryDisk();
+    private final MemoryDisk disk = MemoryDisk.withWindowsRules();
 
     private WalRecovery.Group reopenedGroup(long group) throws IOException {
         WalRecovery recovery = open(disk);
@@ -317,7 +317,7 @@ class WalTest {
     @Test
     void whatRecoveryGivesIsDurableEvenIfItsForceHadFailedOrNeverReturned() throws IOException {
         for (boolean fails : new boolean[]{true, false}) {
-            MemoryDisk machine = new MemoryDisk();
+            MemoryDisk machine = MemoryDisk.withWindowsRules();
             Wal wal = open(machine).wal();
             wal.append(1, HARD_STATE, entries(3, 1, 3, 700));
             if (fails) {

@@ -163,7 +163,7 @@ final class Disasters {
         RestoredMember restored = new RestoredMember(SimulatedMember.listed(seat.members()));
         MemoryBackend backend = new MemoryBackend();
         restored.writeState(MvccStore.open(backend), file, bump);
-        MemoryDisk disk = new MemoryDisk();
+        MemoryDisk disk = MemoryDisk.withWindowsRules();
         try (Wal wal = SimulatedMember.openLog(scenario, seat.id(), disk)) {
             restored.writeLog(wal, SimulatedMember.GROUP);
         }

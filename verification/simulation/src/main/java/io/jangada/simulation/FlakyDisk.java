@@ -22,7 +22,7 @@ final class FlakyDisk {
 
     private record Place(Path file, int offset) {}
 
-    private MemoryDisk memory = new MemoryDisk();
+    private MemoryDisk memory = MemoryDisk.withWindowsRules();
     private boolean readsFail;
     /** The text that a flipped bit has made of a command. */
     private Optional<String> garbled = Optional.empty();

@@ -132,7 +132,7 @@ final class LongRun {
         } else {
             outages();
         }
-        host.replaceDisk(new MemoryDisk());
+        host.replaceDisk(MemoryDisk.withWindowsRules());
         cluster.bringBack(host);
         cluster.work();
         cluster.work();

@@ -46,7 +46,7 @@ final class OperatedHost {
     private final OperatedCluster cluster;
     /** The groups that the application has on this host, by number. */
     private final Map<Long, OperatedGroup> kept = new TreeMap<>();
-    private MemoryDisk disk = new MemoryDisk();
+    private MemoryDisk disk = MemoryDisk.withWindowsRules();
     private @Nullable Running process;
     private State state = State.DOWN;
     private OptionalLong blockedSinceNanos = OptionalLong.empty();
@@ -134,7 +134,7 @@ final class OperatedHost {
 
     /** For a host that is down. */
     void wipe() {
-        disk = new MemoryDisk();
+        disk = MemoryDisk.withWindowsRules();
         wasWiped = true;
     }
 

@@ -47,7 +47,7 @@ final class ProgramHost {
     private final ProgramRun run;
     private final Program program;
     private final AtomicReference<Ledger.Saved> storage = new AtomicReference<>(Ledger.Saved.EMPTY);
-    private MemoryDisk disk = new MemoryDisk();
+    private MemoryDisk disk = MemoryDisk.withWindowsRules();
     private int version = 1;
     private GroupStart how = GroupStart.NEW;
     private @Nullable Running process;
@@ -104,7 +104,7 @@ final class ProgramHost {
     /** For a host that is down. */
     void wipe() {
         run.bed.tell("host " + id + " has a new disk");
-        disk = new MemoryDisk();
+        disk = MemoryDisk.withWindowsRules();
         storage.set(Ledger.Saved.EMPTY);
     }
 

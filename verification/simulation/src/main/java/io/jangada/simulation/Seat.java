@@ -25,7 +25,7 @@ final class Seat {
     private final Origin emptyOrigin;
     private List<Member> founders;
     private Origin origin;
-    private MemoryDisk disk = new MemoryDisk();
+    private MemoryDisk disk = MemoryDisk.withWindowsRules();
     private MemoryBackend backend = new MemoryBackend();
     private @Nullable SimulatedMember process;
     private @Nullable Copy copy;
@@ -223,7 +223,7 @@ final class Seat {
     /** Replaces the disk by an empty one. */
     void wipe() {
         quietGroup.lost();
-        disk = new MemoryDisk();
+        disk = MemoryDisk.withWindowsRules();
         backend = new MemoryBackend();
         origin = emptyOrigin;
         dropCopies();

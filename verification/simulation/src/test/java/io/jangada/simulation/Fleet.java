@@ -79,7 +79,7 @@ final class Fleet {
     private void open(long id) throws IOException {
         MemberLoops loops = new MemberLoops(time, Long.toString(id),
                 1 + random.nextDouble(DRIFT_MAX));
-        MemoryDisk disk = disks.computeIfAbsent(id, ignored -> new MemoryDisk());
+        MemoryDisk disk = disks.computeIfAbsent(id, ignored -> MemoryDisk.withWindowsRules());
         disk.beforeForces(() -> {
             loops.find("wal-").filter(EventLoop::inLoop)
                     .ifPresent(wal -> wal.spend(FORCE.toNanos()));

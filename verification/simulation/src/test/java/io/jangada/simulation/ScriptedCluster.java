@@ -75,7 +75,7 @@ final class ScriptedCluster {
             members.add(new Member(id, List.of()));
         }
         for (Member member : members) {
-            start(member.id(), new MemoryDisk());
+            start(member.id(), MemoryDisk.withWindowsRules());
         }
     }
 
@@ -98,7 +98,7 @@ final class ScriptedCluster {
 
     /** Crashes the member and starts it again with an empty disk. */
     void wipe(long id) throws IOException {
-        restartOn(id, new MemoryDisk());
+        restartOn(id, MemoryDisk.withWindowsRules());
     }
 
     /** Crashes the member and starts it again with {@code disk}. No time passes. */

@@ -75,7 +75,7 @@ final class VirtualHosts {
         if (member == 0 || disks.containsKey(member)) {
             throw new IllegalArgumentException("member id " + member + " is 0 or was in use");
         }
-        disks.put(member, new MemoryDisk());
+        disks.put(member, MemoryDisk.withWindowsRules());
         launch(member, 1);
     }
 

@@ -2,6 +2,7 @@
 package io.jangada.wal.disk;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,17 +29,27 @@ public final class MemoryDisk implements Disk {
     public static final int SECTOR_BYTES = 512;
 
     private final MemoryNames names;
+    private final boolean hasWindowsRules;
     private final MemoryMachine machine = new MemoryMachine();
     private final MemoryCalls calls = new MemoryCalls(this, machine);
     private long capacityBytes = Long.MAX_VALUE;
 
     /** An empty disk of unlimited size. */
     public MemoryDisk() {
-        this(new MemoryNames());
+        this(new MemoryNames(), false);
     }
 
-    private MemoryDisk(MemoryNames names) {
+    private MemoryDisk(MemoryNames names, boolean hasWindowsRules) {
         this.names = names;
+        this.hasWindowsRules = hasWindowsRules;
+    }
+
+    /**
+     * An empty disk on which a rename cannot replace an open file or a directory, as on Windows and SMB shares. Such a rename throws an
+     * {@link AccessDeniedException}. Copies of the disk have the same rules.
+     */
+    public static MemoryDisk withWindowsRules() {
+        return new MemoryDisk(new MemoryNames(), true);
     }
 
     /** The number of operations that have changed or forced data, or tried to. */
@@ -121,7 +132,7 @@ public final class MemoryDisk implements Disk {
 
     /** The number of files that the current process has open. */
     public synchronized int openFiles() {
-        return machine.run().openFiles;
+        return machine.run().openFiles.size();
     }
 
     /** Limits the total size of all files. By default, there is no limit. */
@@ -193,12 +204,12 @@ public final class MemoryDisk implements Disk {
      * sectors.
      */
     public synchronized MemoryDisk copy() {
-        return new MemoryDisk(names.copy());
+        return new MemoryDisk(names.copy(), hasWindowsRules);
     }
 
     /** A copy with only the forced data: the worst result of a crash at this moment. */
     public synchronized MemoryDisk afterCrash() {
-        return new MemoryDisk(names.afterCrash());
+        return new MemoryDisk(names.afterCrash(), hasWindowsRules);
     }
 
     @Override
@@ -247,9 +258,18 @@ public final class MemoryDisk implements Disk {
             throw new IllegalArgumentException("rename across directories: " + from + ", " + to);
         }
         calls.change(DiskCall.RENAME, from, () -> {
+            if (hasWindowsRules && names.exists(from) && isOpenOrDirectory(to)) {
+                throw new AccessDeniedException(from.toString(), to.toString(), null);
+            }
             names.rename(from, to);
             machine.countOperation();
         });
+    }
+
+    private boolean isOpenOrDirectory(Path path) throws IOException {
+        return names.exists(path)
+                ? machine.run().openFiles.contains(names.node(path))
+                : names.hasFilesBelow(path);
     }
 
     /** Fails like {@link DiskCall#CREATE}. The capacity, and copies of the disk, treat each link as a file of its own. */

@@ -31,7 +31,7 @@ final class MemoryFile implements DiskFile {
         this.path = path;
         this.node = node;
         this.openedIn = machine.run();
-        openedIn.openFiles++;
+        openedIn.openFiles.add(node);
     }
 
     @Override
@@ -117,7 +117,7 @@ final class MemoryFile implements DiskFile {
         calls.fault(DiskCall.CLOSE, path); // A close may hang, but does not fail.
         synchronized (disk) {
             if (!closed) {
-                openedIn.openFiles--;
+                openedIn.openFiles.remove(node);
             }
             closed = true;
         }

@@ -2,6 +2,8 @@
 package io.jangada.wal.disk;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -15,7 +17,8 @@ final class MemoryMachine {
     /** The locks and files of one run of the process. A lock or file remembers its run, so closing it never affects a later run. */
     static final class Run {
         final Set<Path> locked = new TreeSet<>();
-        int openFiles;
+        /** Has a file once for each of its handles. */
+        final List<MemoryNode> openFiles = new ArrayList<>();
     }
 
     Run run() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +116,27 @@ class DiskContractTest {
         try (DiskFile file = failing(disk, Path.of("/dev/full"), DiskError.ENOSPC)) {
             assertThrows(DiskFullException.class, () -> file.write(oneByte(), 0),
                     () -> file.preallocate(1));
+        }
+    }
+
+    @Test
+    void onlyWindowsRulesKeepARenameFromReplacingAnOpenFile() throws IOException {
+        assertThat(replacesAnOpenFile(new MemoryDisk())).isTrue();
+        assertThat(replacesAnOpenFile(MemoryDisk.withWindowsRules().copy().afterCrash())).isFalse();
+        assertThat(replacesAnOpenFile(new FileDisk())).isEqualTo(!OS.WINDOWS.isCurrentOs());
+    }
+
+    private boolean replacesAnOpenFile(Disk disk) throws IOException {
+        Path from = directory.resolve("from");
+        Path to = directory.resolve("to");
+        disk.create(from).close();
+        DiskFile open = disk.create(to);
+        try (open) {
+            disk.rename(from, to);
+            return true;
+        } catch (AccessDeniedException ignored) {
+            disk.rename(from, to); // The file is closed now.
+            return false;
         }
     }
 
