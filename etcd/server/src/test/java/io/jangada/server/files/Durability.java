@@ -100,6 +100,7 @@ final class Durability {
 
     /** Deletes the real file or directory. */
     void delete(Path path) throws IOException {
+        WindowsRules.checkRemoval(path);
         Node node = leaving(path);
         Files.delete(path);
         node.place = null;
@@ -110,6 +111,7 @@ final class Durability {
         if (!folder.relativize(from).getName(0).equals(folder.relativize(to).getName(0))) {
             throw new AtomicMoveNotSupportedException(from.toString(), to.toString(), "EXDEV");
         }
+        WindowsRules.checkRename(from, to);
         Node node = leaving(from);
         Optional<Node> replaced = Files.exists(to) ? Optional.of(leaving(to)) : Optional.empty();
         Files.move(from, to, options);

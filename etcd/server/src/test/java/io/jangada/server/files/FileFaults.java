@@ -2,6 +2,7 @@
 package io.jangada.server.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.server.files.Call.Kind;
 import java.io.IOException;
@@ -78,6 +79,18 @@ public final class FileFaults {
         this.folder = folder;
         this.start = Files.createDirectory(folder.resolve("start"));
         job.prepare(start);
+    }
+
+    /** Runs {@code job} without faults, under {@link WindowsRules}. Before each rename of a directory, a second run must be refused. */
+    public static void runWithARival(Job job, Path folder) throws Exception {
+        List<Throwable> refusals = new ArrayList<>();
+        job.run(new WatchedFiles(new Durability(folder), call -> {
+            if (call.kind() == Kind.RENAME && Files.isDirectory(call.path())) {
+                refusals.add(catchThrowable(() -> job.run(folder)));
+            }
+        }).watched(folder));
+        assertThat(refusals).isNotEmpty().allSatisfy(refusal -> assertThat(refusal)
+                .hasMessageContaining("is in use by another process"));
     }
 
     /** Treats all calls as alike, for a job that takes long. */

@@ -34,6 +34,8 @@ public final class DataDirectory implements AutoCloseable {
     public static final long GROUP = 1;
     /** The directory in which a restore works. While it exists without a member beside it, no member starts in the data directory. */
     public static final String RESTORING = "member.restoring";
+    /** etcd's member during a rollback. While it exists, no member starts in the data directory. */
+    public static final String RETURNING = "member.returning";
 
     private static final Logger LOGGER = Loggers.SERVER;
     private static final String FORMAT = "jangada-member 1";
@@ -149,6 +151,9 @@ public final class DataDirectory implements AutoCloseable {
             DirectoryLock lock = lock(directory, dataDir);
             boolean opened = false;
             try {
+                // A rollback releases this lock before it moves the member.
+                refuseDuringRollback(dataDir);
+                refuseForeignData(dataDir);
                 Identity identity = identity(file, beginning);
                 opened = true;
                 return new DataDirectory(lock, file, identity);
@@ -158,9 +163,13 @@ public final class DataDirectory implements AutoCloseable {
                 }
             }
         } catch (IOException failed) {
-            throw new StartException("data directory " + dataDir + " cannot be used: "
-                    + reason(failed, dataDir), failed);
+            throw unusable(dataDir, failed);
         }
+    }
+
+    static StartException unusable(Path dataDir, IOException failed) {
+        return new StartException("data directory " + dataDir + " cannot be used: "
+                + reason(failed, dataDir), failed);
     }
 
     private static String reason(IOException failed, Path directory) {
@@ -184,6 +193,14 @@ public final class DataDirectory implements AutoCloseable {
         return Files.exists(directory.resolve(LOCK))
                 ? Optional.of(lock(directory, dataDir))
                 : Optional.empty();
+    }
+
+    /** Throws if a rollback to etcd is running, or was interrupted. */
+    public static void refuseDuringRollback(Path dataDir) throws StartException, IOException {
+        if (new FileDisk().exists(dataDir.resolve(RETURNING))) {
+            throw new StartException("data directory " + dataDir + " is on its way back to etcd:"
+                    + " run jangada back-to-etcd again");
+        }
     }
 
     private static void refuseForeignData(Path dataDir) throws StartException, IOException {
@@ -247,9 +264,21 @@ public final class DataDirectory implements AutoCloseable {
         try {
             return new FileDisk().lock(directory, LOCK);
         } catch (DirectoryLockedException locked) {
-            throw new StartException(
-                    "data directory " + dataDir + " is in use by another process", locked);
+            throw inUse(dataDir, locked);
         }
+    }
+
+    /** Throws if the unfinished member in {@code directory} is locked. Earlier releases take that lock, but no {@link RenameLock}. */
+    public static void refuseIfLocked(Path directory, Path dataDir)
+            throws IOException, StartException {
+        if (new FileDisk().exists(directory)) {
+            lock(directory, dataDir).close();
+        }
+    }
+
+    static StartException inUse(Path dataDir, DirectoryLockedException locked) {
+        return new StartException("data directory " + dataDir + " is in use by another process",
+                locked);
     }
 
     private static String encode(Identity identity) {

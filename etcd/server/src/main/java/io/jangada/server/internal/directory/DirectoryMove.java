@@ -102,8 +102,11 @@ public final class DirectoryMove {
         return kind.isDirectory() ? isMoved(one, twin) : Files.mismatch(one, twin) < 0;
     }
 
-    /** Renames {@code from} in one atomic step. This replaces {@code to} if it is an empty directory. */
+    /** Renames {@code from} in one atomic step. If {@code to} is an empty directory, this deletes it first: Windows cannot replace one. */
     public static void rename(Path from, Path to) throws IOException {
+        if (DISK.exists(to) && attributes(to).isDirectory()) {
+            DISK.delete(to);
+        }
         DISK.rename(from, to);
         syncParents(from, to);
     }

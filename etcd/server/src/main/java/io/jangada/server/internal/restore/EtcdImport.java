@@ -10,10 +10,10 @@ import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.Loggers;
 import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.directory.DirectoryMove;
+import io.jangada.server.internal.directory.RenameLock;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
-import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
@@ -80,8 +80,13 @@ public final class EtcdImport {
      */
     public static void run(ServerConfig config) throws StartException, IOException {
         EtcdImport one = new EtcdImport(config);
-        if (one.isDue()) {
-            one.run();
+        if (one.isDue() || RenameLock.exists(one.dataDir)) {
+            RenameLock lock = RenameLock.take(one.dataDir, one.dataDir);
+            try (lock) {
+                if (one.isDue()) {
+                    one.run();
+                }
+            }
         }
     }
 
@@ -96,10 +101,8 @@ public final class EtcdImport {
 
     private void run() throws StartException, IOException {
         refuseIfNotOurs();
-        Path unfinished = importing.resolve("member");
-        if (disk.exists(unfinished)) {
-            DataDirectory.lock(unfinished, dataDir).close();
-        }
+        DataDirectory.refuseIfLocked(importing.resolve("member"), dataDir);
+        DataDirectory.refuseIfLocked(imported, dataDir);
         DirectoryMove.delete(importing);
         if (disk.exists(imported) && maybeResume()) {
             return;
@@ -108,13 +111,11 @@ public final class EtcdImport {
         try (EtcdMember etcd = openEtcd()) {
             make(etcd);
         }
+        finish(places.next(ImportPlaces.KEPT_ETCD));
     }
 
     private void refuseIfNotOurs() throws StartException, IOException {
-        if (disk.exists(places.returning())) {
-            throw new StartException("data directory " + dataDir + " is on its way back to etcd:"
-                    + " run jangada back-to-etcd again");
-        }
+        DataDirectory.refuseDuringRollback(dataDir);
         refuseIfEtcdRuns();
     }
 
@@ -139,19 +140,14 @@ public final class EtcdImport {
 
     /** Finishes an interrupted import if etcd's member is out of use, and otherwise discards it. Returns whether it finished it. */
     private boolean maybeResume() throws StartException, IOException {
-        DirectoryLock lock = DataDirectory.lock(imported, dataDir);
-        try {
-            Optional<Path> kept = keptByInterruptedImport();
-            if (kept.isPresent()) {
-                finish(kept.get());
-                return true;
-            }
-            DirectoryMove.rename(imported, importing);
-            DirectoryMove.delete(importing);
-            return false;
-        } finally {
-            lock.close();
+        Optional<Path> kept = keptByInterruptedImport();
+        if (kept.isPresent()) {
+            finish(kept.get());
+            return true;
         }
+        DirectoryMove.rename(imported, importing);
+        DirectoryMove.delete(importing);
+        return false;
     }
 
     /** Where an interrupted import keeps etcd's member; empty if etcd could still run. */
@@ -196,8 +192,9 @@ public final class EtcdImport {
 
     private void make(EtcdMember etcd) throws StartException, IOException {
         Path made = importing.resolve("member");
-        try (DataDirectory directory = DataDirectory.open(importing, etcd::identity)) {
-            try {
+        DataDirectory directory = DataDirectory.open(importing, etcd::identity);
+        try {
+            try (directory) {
                 try (MvccStore store = MvccStore
                         .open(RocksBackend.open(made.resolve("db"),
                                 Sizes.ofProcess().database()))) {
@@ -205,11 +202,10 @@ public final class EtcdImport {
                 }
                 writeLog(places.logIn(made), directory.identity(), etcd);
                 disk.syncDirectory(made);
-                DirectoryMove.rename(made, imported);
-            } finally {
-                DirectoryMove.delete(importing);
             }
-            finish(places.next(ImportPlaces.KEPT_ETCD));
+            DirectoryMove.rename(made, imported);
+        } finally {
+            DirectoryMove.delete(importing);
         }
     }
 

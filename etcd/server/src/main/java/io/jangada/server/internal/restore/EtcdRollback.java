@@ -8,6 +8,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.StartErrors;
 import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.directory.DirectoryMove;
+import io.jangada.server.internal.directory.RenameLock;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
@@ -56,6 +57,16 @@ public final class EtcdRollback {
     }
 
     private Optional<Path> run() throws StartException, IOException {
+        if (!disk.exists(places.returning()) && !disk.exists(places.member())) {
+            throw noMember();
+        }
+        RenameLock lock = RenameLock.take(places.dataDir(), places.dataDir());
+        try (lock) {
+            return beginOrResume();
+        }
+    }
+
+    private Optional<Path> beginOrResume() throws StartException, IOException {
         if (disk.exists(places.returning())) {
             places.requireEtcdLog(places.returning());
             disk.syncDirectory(places.dataDir());
@@ -66,8 +77,8 @@ public final class EtcdRollback {
                 throw noMember();
             })) {
                 begin(locked.identity().memberId());
-                return Optional.of(finish());
             }
+            return Optional.of(finish());
         }
         if (disk.exists(ImportPlaces.database(places.member()))) {
             disk.syncDirectory(places.dataDir()); // The last step of an earlier call may not be durable.

@@ -4,6 +4,7 @@ package io.jangada.server.internal.restore;
 import io.jangada.server.StartException;
 import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.directory.DirectoryMove;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ record ImportPlaces(Path dataDir, Path walDir) {
 
     /** etcd's member during a rollback. */
     Path returning() {
-        return dataDir.resolve("member.returning");
+        return dataDir.resolve(DataDirectory.RETURNING);
     }
 
     /** Whether the log is outside of the member's directory, and so does not move with it. */

@@ -14,6 +14,7 @@ import io.jangada.server.internal.StartErrors;
 import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.directory.DirectoryMove;
 import io.jangada.server.internal.directory.Origin;
+import io.jangada.server.internal.directory.RenameLock;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -21,6 +22,7 @@ import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -89,28 +91,40 @@ public final class SnapshotRestore {
     private void restore(SnapshotFile file, SnapshotStatus status)
             throws StartException, IOException {
         requireEmpty(dataDir, "data directory");
-        if (disk.exists(work.resolve(MEMBER))) {
-            DataDirectory.lock(work.resolve(MEMBER), dataDir).close(); // Another restore may still run.
+        if (!disk.exists(work)) {
+            requireEmpty(walDir, "write-ahead log directory");
         }
-        deleteUnfinished();
-        requireEmpty(walDir, "write-ahead log directory");
-        DataDirectory.Identity plain = DataDirectory.Identity.of(config);
-        Origin origin = Origin.restored(status, bump, plain.peerUrls().keySet());
-        try (DataDirectory directory = DataDirectory.open(work, () -> plain.with(origin))) {
+        RenameLock lock = RenameLock.take(work, dataDir);
+        try (lock) {
+            DataDirectory.refuseIfLocked(work.resolve(MEMBER), dataDir);
             try {
-                fill(file, directory.identity());
-                DirectoryMove.rename(work.resolve(MEMBER), dataDir.resolve(MEMBER));
+                deleteUnfinished();
+                create(file, status);
             } finally {
                 deleteUnfinished();
+                lock.close();
+                // The working directory goes last: it shows that a log in --wal-dir may come from a restore.
+                deleteWorkUnlessLocked();
             }
         }
     }
 
-    /* The working directory goes last: it shows that a log in --wal-dir may come from a restore. */
+    private void create(SnapshotFile file, SnapshotStatus status)
+            throws StartException, IOException {
+        requireEmpty(dataDir, "data directory"); // Another restore may have finished before this one got the lock.
+        requireEmpty(walDir, "write-ahead log directory");
+        DataDirectory.Identity plain = DataDirectory.Identity.of(config);
+        Origin origin = Origin.restored(status, bump, plain.peerUrls().keySet());
+        try (DataDirectory directory = DataDirectory.open(work, () -> plain.with(origin))) {
+            fill(file, directory.identity());
+        }
+        DirectoryMove.rename(work.resolve(MEMBER), dataDir.resolve(MEMBER));
+    }
+
     private void deleteUnfinished() throws IOException {
         if (disk.exists(dataDir.resolve(MEMBER))) {
             disk.syncDirectory(dataDir); // A failed rename may still have moved the member out.
-        } else if (disk.exists(work) && hasUnusedLog()) {
+        } else if (hasUnusedLog()) {
             DirectoryLock lock = disk.lock(walDir);
             try {
                 for (Path file : contents(walDir)) {
@@ -120,7 +134,20 @@ public final class SnapshotRestore {
                 lock.close();
             }
         }
-        DirectoryMove.delete(work);
+        for (Path file : DirectoryMove.contents(work)) {
+            if (!file.endsWith(RenameLock.FILE)) {
+                DirectoryMove.delete(file);
+            }
+        }
+    }
+
+    private void deleteWorkUnlessLocked() throws IOException {
+        try {
+            disk.delete(work);
+            disk.syncDirectory(dataDir);
+        } catch (DirectoryNotEmptyException ignored) {
+            // Another restore has taken the lock, and will delete the directory.
+        }
     }
 
     private boolean hasUnusedLog() throws IOException {

@@ -81,6 +81,18 @@ class EtcdRollbackTest {
         new FileFaults(new Rollback(etcd), folder).interruptEachCall();
     }
 
+    @Test
+    void renamesFollowWindowsRulesAndKeepASecondRollbackOut() throws Exception {
+        Rollback job = new Rollback(EtcdFiles.TOGETHER);
+        job.etcd().extract(folder);
+        EtcdImport.run(job.etcd().config(folder));
+
+        FileFaults.runWithARival(job, folder);
+
+        assertThat(folder.resolve("data").toFile().list()).containsExactlyInAnyOrder("member",
+                "member.jangada");
+    }
+
     @ParameterizedTest
     @EnumSource
     void importAndRollbackCanBeRepeated(EtcdFiles etcd) throws Exception {

@@ -68,6 +68,17 @@ class ImportFilesTest {
     }
 
     @Test
+    void renamesFollowWindowsRulesAndKeepASecondImportOut() throws Exception {
+        Import job = new Import(EtcdFiles.TOGETHER, false);
+        job.prepare(folder);
+
+        FileFaults.runWithARival(job, folder);
+
+        assertThat(folder.resolve("data").toFile().list()).containsExactlyInAnyOrder("member",
+                "member.etcd");
+    }
+
+    @Test
     void logUnderAnotherNameInTheMemberIsImported() throws Exception {
         Import job = new Import(EtcdFiles.RENAMED, false);
         job.prepare(folder);

@@ -89,6 +89,16 @@ class RestoreFilesTest {
         new FileFaults(new Restore(etcd), folder).sampled().interruptEachCall();
     }
 
+    @Test
+    void renamesFollowWindowsRulesAndKeepASecondRestoreOut() throws Exception {
+        Restore job = new Restore(EtcdFiles.TOGETHER);
+        job.prepare(folder);
+
+        FileFaults.runWithARival(job, folder);
+
+        assertThat(folder.resolve("data").toFile().list()).containsExactlyInAnyOrder("member");
+    }
+
     /** A refused file must not leave the database open. */
     @Tag("thorough")
     @Test
