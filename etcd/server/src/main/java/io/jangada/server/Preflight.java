@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
+import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.network.tls.OwnCertificates;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.server.config.ServerConfig;
@@ -32,6 +33,7 @@ public record Preflight(ServerConfig config, InstantSource clock) {
      * @throws StartException if another process uses the data directory, or the directory has foreign data
      */
     public boolean isFirstStart() throws StartException, IOException {
+        RocksBackend.checkPath(config.dataDir());
         if (EtcdImport.isDue(config)) {
             return false;
         }

@@ -71,6 +71,7 @@ final class DatabaseDirectory {
      */
     RocksDB open(DBOptions options, List<ColumnFamilyDescriptor> tables,
             List<ColumnFamilyHandle> handles) throws IOException, RocksDBException {
+        NativePaths.check(directory.toString());
         boolean isNew = isNew();
         if (isNew) {
             make();
@@ -101,6 +102,7 @@ final class DatabaseDirectory {
      */
     Backend meta(DBOptions options, List<ColumnFamilyDescriptor> tables)
             throws IOException, RocksDBException {
+        NativePaths.check(directory.toString());
         return isNew() ? new MemoryBackend() : readMeta(options, tables);
     }
 

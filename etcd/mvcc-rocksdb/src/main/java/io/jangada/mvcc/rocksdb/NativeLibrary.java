@@ -48,18 +48,56 @@ final class NativeLibrary {
 
     private NativeLibrary() {}
 
-    /** Loads the library, once for each process. Thread-safe. */
+    /**
+     * Loads the library, once for each process. Thread-safe.
+     *
+     * @throws UnsatisfiedLinkError at every call, if the library cannot be loaded
+     */
     static void load() {
-        Loaded.touch();
+        if (Loaded.FAILURE.isPresent()) {
+            throw explained(Loaded.FAILURE.get());
+        }
     }
 
     /** Loads the library in its static initializer, which the JVM runs only once. */
     private static final class Loaded {
-        static {
-            loadNow();
-        }
+        static final Optional<UnsatisfiedLinkError> FAILURE = attempt();
 
-        static void touch() {}
+        private static Optional<UnsatisfiedLinkError> attempt() {
+            try {
+                loadNow();
+                return Optional.empty();
+            } catch (UnsatisfiedLinkError failed) {
+                return Optional.of(failed);
+            }
+        }
+    }
+
+    /* On a noexec mount, the system only says "failed to map segment from shared object". */
+    private static UnsatisfiedLinkError explained(UnsatisfiedLinkError failed) {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        if (!isNoexec(temporary)) {
+            return failed;
+        }
+        var explained = new UnsatisfiedLinkError("cannot load RocksDB's native library, because the"
+                + " temporary directory " + temporary + " is mounted noexec: start the JVM with"
+                + " -Djava.io.tmpdir=DIR, where DIR is a directory on a mount without noexec");
+        explained.addSuppressed(failed);
+        return explained;
+    }
+
+    /** Whether the system refuses to execute a file in {@code directory} although its permissions allow that. False if that is unknown. */
+    static boolean isNoexec(Path directory) {
+        try {
+            Path probe = Files.createTempFile(directory, "jangada-", ".probe");
+            try {
+                return probe.toFile().setExecutable(true) && !Files.isExecutable(probe);
+            } finally {
+                Files.delete(probe);
+            }
+        } catch (IOException ignored) {
+            return false;
+        }
     }
 
     private static void loadNow() {

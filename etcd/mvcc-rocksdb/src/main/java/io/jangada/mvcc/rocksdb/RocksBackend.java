@@ -221,6 +221,15 @@ public final class RocksBackend implements Backend {
         }
     }
 
+    /**
+     * Checks that a database can be opened in or below {@code directory}, as far as the path's text decides that. Does not use the disk.
+     *
+     * @throws IOException if the path has a character beyond U+FFFF, or beyond ASCII in a Unix locale without UTF-8
+     */
+    public static void checkPath(Path directory) throws IOException {
+        NativePaths.check(directory.toString());
+    }
+
     /* The free space for a flush and the merges that follow it. Buffers beyond the usual size are seldom more than half full. */
     private static long flushBytes(RocksLimits limits) {
         long buffers = limits.writeBuffersBytes();

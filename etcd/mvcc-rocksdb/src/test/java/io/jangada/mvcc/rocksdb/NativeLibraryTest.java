@@ -3,6 +3,7 @@ package io.jangada.mvcc.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -14,6 +15,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.util.Environment;
 
@@ -45,6 +49,7 @@ final class NativeLibraryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs inode numbers")
     void staysWhereItWasUnpacked() throws IOException {
         Path first = NativeLibrary.unpacked(url(), NAME, folder);
         Object before = Files.getAttribute(first.resolve(NAME), "unix:ino");
@@ -72,12 +77,28 @@ final class NativeLibraryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void refusesAFolderThatOthersMayWrite() throws IOException {
         Path unpacked = NativeLibrary.unpacked(url(), NAME, folder);
         Files.setPosixFilePermissions(unpacked, PosixFilePermissions.fromString("rwxrwxrwx"));
         assertThatThrownBy(() -> NativeLibrary.unpacked(url(), NAME, folder))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("is not a folder that only this user can access");
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
+    void recognizesANoexecMount(@TempDir Path mount) throws Exception {
+        assumeTrue(LoopDisk.run("mount", "-t", "tmpfs", "jangada-test", mount.toString()),
+                "needs the right to mount a file system");
+        try {
+            assertThat(NativeLibrary.isNoexec(mount)).isFalse();
+            assertThat(LoopDisk.run("mount", "-o", "remount,noexec", mount.toString())).isTrue();
+            assertThat(NativeLibrary.isNoexec(mount)).isTrue();
+            assertThat(mount).isEmptyDirectory();
+        } finally {
+            assertThat(LoopDisk.run("umount", "-l", mount.toString())).isTrue();
+        }
     }
 
     private URL url() throws IOException {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.network.Network;
 import io.jangada.network.tcp.TcpOptions;
 import io.jangada.server.StartException;
@@ -63,6 +64,7 @@ public final class RunningServer implements AutoCloseable {
      */
     public void start(UnaryOperator<Network> wires, Sampler sampler) throws StartException {
         try {
+            RocksBackend.checkPath(config.dataDir());
             if (!DataDirectory.hasMember(config.dataDir()) && !EtcdImport.isDue(config)) {
                 config.checkFirstStart();
             }

@@ -120,6 +120,7 @@ public final class EtcdImport {
     }
 
     private EtcdMember openEtcd() throws StartException, IOException {
+        RocksBackend.checkPath(dataDir);
         refuseMountPoint();
         refuseEarlierLog();
         return EtcdMember.open(config, ImportPlaces.database(member));

@@ -22,6 +22,7 @@ public final class SnapshotHashing {
 
     /** Returns the hash. {@code SnapshotHash.of} describes the arguments and the exceptions. */
     public static KvHash hash(Path snapshot, Path work, long revision) throws IOException {
+        RocksBackend.checkPath(work);
         try (SnapshotFile file = SnapshotFile.open(snapshot)) {
             Path directory = Files.createTempDirectory(work, "jangada-hash");
             try (MvccStore store = MvccStore

@@ -50,12 +50,13 @@ public final class SnapshotRestore {
     private final Path work;
     private final Disk disk = new FileDisk();
 
-    private SnapshotRestore(ServerConfig config, RevisionBump bump) {
+    private SnapshotRestore(ServerConfig config, RevisionBump bump) throws IOException {
         this.config = config;
         this.bump = bump;
         this.dataDir = config.dataDir().toAbsolutePath().normalize();
         this.walDir = config.walDir().toAbsolutePath().normalize();
         this.work = dataDir.resolve(DataDirectory.RESTORING);
+        RocksBackend.checkPath(dataDir);
     }
 
     /** Restores one member. {@code Restoration.restore} describes the arguments and the exceptions. */

@@ -23,6 +23,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -90,6 +93,7 @@ class RestoreFilesTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs /proc")
     void renamesFollowWindowsRulesAndKeepASecondRestoreOut() throws Exception {
         Restore job = new Restore(EtcdFiles.TOGETHER);
         job.prepare(folder);
@@ -130,5 +134,16 @@ class RestoreFilesTest {
         assertThatThrownBy(() -> job.run(folder)).hasMessageContaining(log + " is not empty");
 
         assertThat(EtcdFiles.listing(log)).isEqualTo(before);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8", disabledReason = "needs a UTF-8 locale")
+    void pathThatRocksDbCannotOpenIsRefusedBeforeAnyWrite() throws Exception {
+        ServerConfig config = OneMember.config(folder.resolve("🚀")).build();
+
+        assertThatThrownBy(() -> SnapshotRestore.check(config, RevisionBump.NONE))
+                .hasMessageContaining("U+1F680");
+        assertThatThrownBy(() -> OneMember.start(config)).hasMessageContaining("U+1F680");
+        assertThat(folder).isEmptyDirectory();
     }
 }
