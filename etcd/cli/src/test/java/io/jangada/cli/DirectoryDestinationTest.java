@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DirectoryDestinationTest extends DestinationContract {
@@ -46,6 +48,7 @@ class DirectoryDestinationTest extends DestinationContract {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void onlyTheOwnerMayReadFromTheFirstByteOn() throws IOException {
         open().create("a/1", out -> out.write(1));
         open().create("a/2", out -> assertThat(all()).hasSize(4)
@@ -72,6 +75,7 @@ class DirectoryDestinationTest extends DestinationContract {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void foreignFilesAndLinksStay(@TempDir Path elsewhere) throws IOException {
         Destination destination = open();
         Path link = Files.createSymbolicLink(root.resolve("linked"), elsewhere);

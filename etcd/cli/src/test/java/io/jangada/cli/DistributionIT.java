@@ -17,11 +17,14 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the distribution's {@code bin/etcd} with an almost empty environment, as supervisors and test suites run it. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
 class DistributionIT {
     private final List<LoggedProcess> started = new ArrayList<>();
     @TempDir

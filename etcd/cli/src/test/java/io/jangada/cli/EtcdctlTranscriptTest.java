@@ -21,12 +21,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that our commands print the same and exit with the same code as etcdctl 3.7.1, against the same server.
  * {@code -Djangada.etcdctl=PATH} records the transcript again with that program.
  */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Unix paths in URLs")
 class EtcdctlTranscriptTest {
     private static final Path RECORDED = Path
             .of("src/test/resources/io/jangada/cli/etcdctl.txt");

@@ -11,11 +11,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The scripts on systems that differ from the one that runs the tests. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
 class LauncherPlatformTest {
     private final Launcher launcher;
 

@@ -6,6 +6,7 @@ import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.Polling;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -59,7 +60,7 @@ public final class Program {
     static Result capture(IntSupplier command) {
         Transcript.Ran ran = inThisJvm("", command);
         return new Result(ran.exitCode(),
-                ran.out().toStringUtf8() + ran.error());
+                ran.out().toStringUtf8().replace(System.lineSeparator(), "\n") + ran.error());
     }
 
     /** Runs a command in this JVM with {@code input} on standard input. Returns output and errors separately. */
@@ -80,7 +81,7 @@ public final class Program {
         try {
             int exitCode = command.getAsInt();
             return new Transcript.Ran(exitCode, ByteString.copyFrom(out.toByteArray()),
-                    error.toString(StandardCharsets.UTF_8));
+                    error.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n"));
         } finally {
             System.setOut(realOut);
             System.setErr(realError);
@@ -94,7 +95,7 @@ public final class Program {
 
     /** Whether {@code program} is in the {@code PATH}. */
     static boolean isInstalled(String program) {
-        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":"))
+        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 

@@ -114,7 +114,8 @@ class QuickHealthTest {
         int exitCode = QuickHealth.run(List.of(call.split(" ")),
                 Map.of("ETCDCTL_ENDPOINTS", endpoints, "ETCDCTL_COMMAND_TIMEOUT", "10m"),
                 new PrintStream(out, true, StandardCharsets.UTF_8));
-        return new Program.Result(exitCode, out.toString(StandardCharsets.UTF_8));
+        return new Program.Result(exitCode,
+                out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n"));
     }
 
     private static String withoutTimes(String output) {

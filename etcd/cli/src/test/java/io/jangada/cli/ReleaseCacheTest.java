@@ -14,9 +14,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the cache with a small repository, whose builds only write a file. Its POM is a script, which a stand-in for Maven runs. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
 class ReleaseCacheTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // Set by JUnit.

@@ -37,7 +37,7 @@ class DiskFailedExceptionTest {
     @Test
     void diskFailureIsRecognizedAndNamesTheFile() throws IOException {
         assertThat(DiskFailedException.of(new IllegalStateException(failedForce())).orElseThrow())
-                .hasMessageContaining("/member/wal/member").hasMessageContaining("EIO");
+                .hasMessageContaining(LOG.resolve("member").toString()).hasMessageContaining("EIO");
         assertThat(DiskFailedException.of(new BackendException("flush", failed))).isPresent();
         assertThat(DiskFailedException.of(new UncheckedIOException(failed))).isPresent();
 

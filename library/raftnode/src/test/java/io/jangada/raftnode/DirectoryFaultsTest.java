@@ -3,6 +3,7 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.jangada.raftnode.DirectoryGroup.Peer;
 import io.jangada.wal.disk.DiskCall;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +40,8 @@ class DirectoryFaultsTest {
     @ParameterizedTest
     @ValueSource(strings = {"checked", "unchecked", "error", "symbolic", "control character"})
     void aFailedSaveIsReportedAndRetried(String fault) throws IOException {
+        assumeFalse(OS.WINDOWS.isCurrentOs() && fault.matches("symbolic|control character"),
+                "needs a POSIX file system");
         try (var group = new DirectoryGroup(home, 1, FileDisk::new)) {
             Peer only = group.leader();
             group.write("a");

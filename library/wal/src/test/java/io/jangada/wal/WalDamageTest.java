@@ -30,6 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bits flip, sectors turn to zeros, files go: what may have been acknowledged is never lost in silence. */
@@ -362,6 +364,7 @@ class WalDamageTest {
 
     /** Its volume may not be mounted: nothing that is there then belongs to the log that began meanwhile. */
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void aSegmentThatIsALinkToNothingIsMissing(@TempDir Path directory) throws IOException {
         FileDisk disk = new FileDisk();
         writeThreeSegments(disk, directory);

@@ -528,7 +528,7 @@ class WalTest {
 
     /** The directory may be everybody's, and a version before this one made files that others could read. */
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void segmentsThatOthersCouldReadAreTheirOwnersAlone(@TempDir Path directory)
             throws IOException {
         FileDisk real = new FileDisk();

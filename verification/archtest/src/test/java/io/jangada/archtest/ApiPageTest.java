@@ -36,7 +36,7 @@ class ApiPageTest {
         for (Path module : Checkout.modules()) {
             if (Checkout.ROOT.resolve("integrations").equals(module.getParent())) {
                 try (Stream<Path> files = Files.walk(module.resolve("src/main"))) {
-                    files.flatMap(file -> source.matcher(file.toString()).results())
+                    files.flatMap(file -> source.matcher(file.toUri().getPath()).results())
                             .forEach(found -> packages.add(found.group(1).replace('/', '.')));
                 }
             }

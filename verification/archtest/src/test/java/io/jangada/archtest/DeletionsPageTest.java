@@ -57,7 +57,7 @@ class DeletionsPageTest {
         List<String> advising = new ArrayList<>();
         for (String product : List.of("library", "etcd", "integrations")) {
             for (Path file : Checkout.files(Checkout.ROOT.resolve(product))) {
-                if (file.toString().matches(".*/src/main/.*\\.java") && advises(file)) {
+                if (file.toUri().getPath().matches(".*/src/main/.*\\.java") && advises(file)) {
                     advising.add(String.valueOf(file.getFileName()).replace(".java", ""));
                 }
             }

@@ -60,7 +60,8 @@ class CheckHistoryCommandTest {
         System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
         try {
             int code = Proof.run(args);
-            return new Ended(code, out.toString(StandardCharsets.UTF_8));
+            return new Ended(code,
+                    out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n"));
         } finally {
             System.setOut(console);
         }

@@ -61,8 +61,9 @@ class SimulateCommandTest {
         System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
         System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
         try {
-            return new Ended(Proof.run(args), out.toString(StandardCharsets.UTF_8),
-                    err.toString(StandardCharsets.UTF_8));
+            return new Ended(Proof.run(args),
+                    out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n"),
+                    err.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n"));
         } finally {
             System.setOut(console);
             System.setErr(errors);

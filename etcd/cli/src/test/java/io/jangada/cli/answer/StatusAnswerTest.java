@@ -27,7 +27,7 @@ class StatusAnswerTest {
         var out = new ByteArrayOutputStream();
         new Printer(Format.named(format), false,
                 new PrintStream(out, true, StandardCharsets.UTF_8)).print(answer);
-        return out.toString(StandardCharsets.UTF_8);
+        return out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
     }
 
     @Test

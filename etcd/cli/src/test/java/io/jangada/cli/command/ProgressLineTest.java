@@ -26,6 +26,6 @@ class ProgressLineTest {
             progress.show(done, 2_000);
         }
         progress.end();
-        return bytes.toString(StandardCharsets.UTF_8);
+        return bytes.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
     }
 }

@@ -4,6 +4,7 @@ package io.jangada.cli.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.cli.Program;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +34,8 @@ record Counterpart(Path program, String version) {
                     .isPresent();
             return given;
         }
-        for (String folder : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
+        for (String folder : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator,
+                -1)) {
             Optional<Counterpart> found = at(Path.of(folder, "etcd"));
             if (found.isPresent()) {
                 return found;

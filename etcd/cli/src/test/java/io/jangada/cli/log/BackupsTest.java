@@ -16,6 +16,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupsTest {
@@ -53,6 +55,7 @@ class BackupsTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void newFileHasThePermissionsOfTheOldOne() throws Exception {
         Path active = Files.writeString(folder.resolve("jangada.log"), "one");
         Files.setPosixFilePermissions(active, PosixFilePermissions.fromString("rw-------"));

@@ -71,6 +71,6 @@ class PrinterTest {
     }
 
     private String printed() {
-        return out.toString(StandardCharsets.UTF_8);
+        return out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
     }
 }

@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +71,7 @@ final class DatabaseDirectoryTest {
     /** A link to itself makes each call for the file fail, with ELOOP. */
     @ParameterizedTest
     @ValueSource(strings = {".sst", "CURRENT", "MANIFEST"})
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void anErrorOfTheDiskIsNoDamage(String name) throws IOException {
         Path directory = written(Table.CURRENT);
         Path file = Path.of(files(directory).keySet().stream().filter(one -> one.contains(name))

@@ -85,7 +85,9 @@ record ExportFile(Disk disk, Path path) {
         } finally {
             disk.delete(part);
         }
-        disk.syncDirectory(Objects.requireNonNull(path.toAbsolutePath().getParent()));
+        // On Windows, an absolute path gains a drive letter, which a disk in memory does not know.
+        Path withParent = path.getParent() == null ? path.toAbsolutePath() : path;
+        disk.syncDirectory(Objects.requireNonNull(withParent.getParent()));
     }
 
     private static void writeHead(Head head, DataOutputStream out) throws IOException {

@@ -59,7 +59,7 @@ class FileDiskTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void filesAreForTheirOwnerAlone() throws IOException {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         disk.create(directory.resolve("new")).close();
@@ -76,7 +76,7 @@ class FileDiskTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void aLinkToNothingIsNoMissingFile() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("nothing"));
         assertThat(disk.list(directory)).containsExactly("link");
@@ -86,7 +86,7 @@ class FileDiskTest {
 
     /** It would say that others may be able to read what is not there. */
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void aLinkToNothingIsProtectedWithoutAWarning() throws IOException {
         List<String> warnings = new ArrayList<>();
         Logger logger = Logger.getLogger(FileDisk.class.getName());
@@ -100,7 +100,7 @@ class FileDiskTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void whatCannotBeExaminedIsNotTakenForMissing() throws IOException {
         Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
         assertThatThrownBy(() -> disk.exists(loop.resolve("file"))).isInstanceOf(IOException.class);
@@ -110,6 +110,7 @@ class FileDiskTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs /proc")
     void aFileSystemWithoutASizeHasRoom() {
         assertThat(disk.freeBytes(Path.of("/proc"))).isEqualTo(Long.MAX_VALUE);
         assertThat(disk.freeBytes(directory)).isBetween(1L, Long.MAX_VALUE - 1);

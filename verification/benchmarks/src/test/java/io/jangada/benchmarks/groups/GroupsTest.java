@@ -17,7 +17,7 @@ class GroupsTest {
     private final StringWriter err = new StringWriter();
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
     void systemAboveALimitIsKilledAndSkipsLargerNumbers(@TempDir Path directory) {
         int code = run("--systems=jangada", "--groups=3,2", "--threads-max=1",
                 "--directory=" + directory);

@@ -4,6 +4,7 @@ package io.jangada.benchmarks.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -92,7 +93,7 @@ class ComparisonTest {
     }
 
     private static void assumeInstalled(String program) {
-        assumeTrue(Stream.of(System.getenv("PATH").split(":"))
+        assumeTrue(Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(bin -> Files.isExecutable(Path.of(bin, program))));
     }
 

@@ -9,6 +9,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ public final class Sites implements AutoCloseable {
 
     public Sites(Path folder) throws IOException {
         assumeTrue(
-                Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+                Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
                         .anyMatch(one -> Files.isExecutable(Path.of(one).resolve(ETCD))),
                 "needs etcd (Debian: etcd-server)");
         this.folder = Files.createDirectories(folder);

@@ -38,6 +38,7 @@ import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ public final class OneMember implements AutoCloseable {
     }
 
     public static OneMember etcd(Path folder) throws IOException {
-        assumeTrue(Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+        assumeTrue(Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
                 .anyMatch(one -> Files.isExecutable(Path.of(one).resolve(ETCD))),
                 "needs etcd (Debian: etcd-server)");
         return new OneMember(folder, List.of(ETCD));

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class PartialFilesTest {
@@ -28,12 +30,15 @@ class PartialFilesTest {
             slow.publish(first, target, StandardCopyOption.ATOMIC_MOVE);
         }
         assertThat(target).hasContent("slow");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
-                .isEqualTo("rw-------");
+        if (!OS.WINDOWS.isCurrentOs()) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
+                    .isEqualTo("rw-------");
+        }
         assertThat(folder.toFile().list()).containsExactly("latest.db");
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void onlyAbandonedDirectoriesAreDeleted(@TempDir Path folder) throws IOException {
         Path data = Files.createDirectory(folder.resolve("data"));
         Files.createFile(data.resolve("table"));

@@ -12,6 +12,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataDirectoryTest {
@@ -19,6 +21,7 @@ class DataDirectoryTest {
             Map.of(2L, List.of("http://a:2380")), Map.of(2L, "a"));
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void newDirectoriesAreAccessibleToTheOwnerOnly(@TempDir Path folder) throws Exception {
         Path data = folder.resolve("data");
         Path wal = folder.resolve("wal");
@@ -31,6 +34,7 @@ class DataDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void existingDataDirectoryKeepsItsPermissions(@TempDir Path data) throws Exception {
         Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-x---"));
         DataDirectory.open(data, () -> IDENTITY).close();
@@ -40,6 +44,7 @@ class DataDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void existingMemberDirectoryIsRestrictedToTheOwner(@TempDir Path data) throws Exception {
         Path member = Files.createDirectory(data.resolve("member"));
         Files.setPosixFilePermissions(member, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -121,7 +126,8 @@ class DataDirectoryTest {
         }
 
         assertThatThrownBy(() -> open(directory)).isInstanceOf(StartException.class)
-                .hasMessageContaining("member/identity is damaged, and so is its copy");
+                .hasMessageContaining(
+                        Path.of("member", "identity") + " is damaged, and so is its copy");
         assertThat(directory.resolve("member/identity")).hasContent("identity");
     }
 

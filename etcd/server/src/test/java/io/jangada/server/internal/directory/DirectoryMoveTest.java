@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DirectoryMoveTest {
@@ -44,6 +46,7 @@ final class DirectoryMoveTest {
 
     /** The directory may be a mount point, or belong to a lower layer of an overlay. */
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the fsync of a directory")
     void directoryThatCannotBeRenamedIsCopiedAndEmptiedWhateverFails(@TempDir Path work)
             throws Exception {
         new FileFaults(new SettingAside(), work).interruptEachCall();
@@ -79,6 +82,7 @@ final class DirectoryMoveTest {
 
     /** Runs only where this process may mount an overlay. */
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs mount")
     void directoryFromALowerOverlayLayerIsMoved() throws Exception {
         Path merged = Files.createDirectory(folder.resolve("merged"));
         Path upper = Files.createDirectory(folder.resolve("upper"));

@@ -67,8 +67,8 @@ enum EtcdFiles {
         files.forEach((name, bytes) -> assertThat(folder.resolve(name)).hasBinaryContent(bytes));
         try (Stream<Path> member = Files.walk(folder.resolve("data/member"));
                 Stream<Path> log = Files.list(folder.resolve(walDir))) {
-            assertThat(Stream.concat(member, log).filter(Files::isRegularFile)
-                    .map(file -> folder.relativize(file).toString())).isSubsetOf(files.keySet());
+            assertThat(Stream.concat(member, log).filter(Files::isRegularFile))
+                    .isSubsetOf(files.keySet().stream().map(folder::resolve).toList());
         }
     }
 

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +70,7 @@ class ImportFilesTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs /proc")
     void renamesFollowWindowsRulesAndKeepASecondImportOut() throws Exception {
         Import job = new Import(EtcdFiles.TOGETHER, false);
         job.prepare(folder);
@@ -132,6 +135,7 @@ class ImportFilesTest {
 
     /** Runs only where this process may mount a file system. */
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs mount")
     void memberThatIsAMountPointIsRefused() throws Exception {
         String member = Files.createDirectories(folder.resolve("data/member")).toString();
         assumeTrue(Programs.run("mount", "-t", "tmpfs", "jangada-test", member),
@@ -145,6 +149,7 @@ class ImportFilesTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void memberThatIsALinkIsImported() throws Exception {
         Import job = new Import(EtcdFiles.TOGETHER, false);
         job.prepare(folder);
