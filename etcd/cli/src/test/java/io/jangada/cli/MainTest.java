@@ -62,11 +62,12 @@ class MainTest {
         for (String program : List.of("etcdctl", "etcdutl")) {
             out.reset();
             assertThat(Main.run(new String[]{program, "version"})).isZero();
-            assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo(program + " version: "
-                    + Versions.ETCD + "\nAPI version: " + Versions.API + "\n");
+            assertThat(out.toString(StandardCharsets.UTF_8))
+                    .isEqualToNormalizingNewlines(program + " version: "
+                            + Versions.ETCD + "\nAPI version: " + Versions.API + "\n");
         }
         assertThat(Main.run(new String[]{"etcdutl", "get", "k"})).isEqualTo(1);
-        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo(
+        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualToNormalizingNewlines(
                 "Error: unknown command \"get\" for \"etcdutl\" (see: etcdutl --help)\n");
     }
 
@@ -99,7 +100,7 @@ class MainTest {
     @Test
     void unknownShellIsRefused() {
         assertThat(Main.run(new String[]{"etcdctl", "completion", "tcsh"})).isEqualTo(1);
-        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo(
+        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualToNormalizingNewlines(
                 "Error: invalid argument \"tcsh\" for \"etcdctl completion\"\n");
     }
 

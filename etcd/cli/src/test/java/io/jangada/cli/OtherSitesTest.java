@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -101,6 +103,7 @@ class OtherSitesTest {
 
     @Tag("thorough")
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a curl that reads PEM keys")
     void clientCertificatesStopOnlyABrowserWithoutOneUnlessThereAreUsers() throws Exception {
         var authority = new TestAuthority(folder, "ours");
         PeerTls own = authority.mutual("root", "127.0.0.1");

@@ -3,6 +3,7 @@ package io.jangada.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -51,7 +52,7 @@ final class Planting implements AutoCloseable {
         List<ClassDefinition> broken = new ArrayList<>();
         try (Stream<Path> files = Files.walk(classes)) {
             for (Path file : files.filter(path -> path.toString().endsWith(CLASS)).toList()) {
-                String name = classes.relativize(file).toString();
+                String name = classes.relativize(file).toString().replace(File.separatorChar, '/');
                 Class<?> type = type(name);
                 broken.add(new ClassDefinition(type, Files.readAllBytes(file)));
                 try (InputStream original = requireNonNull(type.getResourceAsStream('/' + name))) {

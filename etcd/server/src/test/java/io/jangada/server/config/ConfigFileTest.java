@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -285,7 +286,8 @@ class ConfigFileTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("cannot be read: no such file");
         assertThatThrownBy(() -> ConfigFile.read(folder)).isInstanceOf(ConfigException.class)
-                .hasMessageEndingWith("cannot be read: Is a directory");
+                .hasMessageEndingWith("cannot be read: "
+                        + (OS.WINDOWS.isCurrentOs() ? "permission denied" : "Is a directory"));
     }
 
     private String file(String yaml) throws Exception {

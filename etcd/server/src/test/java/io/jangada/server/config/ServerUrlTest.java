@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the parsing and comparison of peer URLs. */
 class ServerUrlTest {
@@ -25,6 +27,7 @@ class ServerUrlTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Unix paths in URLs")
     void urlSurvivesConversionToAnAddressAndBack() throws Exception {
         for (String url : List.of("http://h:1", "https://[::1]:2", "unix:///run/m1",
                 "unixs:///run/m1", "unix://localhost:m1")) {

@@ -72,6 +72,7 @@ record MemberCopy(Path dataDir) implements AutoCloseable {
     private static void link(Path file, Path link) throws IOException {
         try {
             Files.createSymbolicLink(link, file.toAbsolutePath());
+            Files.readSymbolicLink(link); // Wine reports success, but creates no link.
         } catch (FileSystemException | UnsupportedOperationException noLinksHere) {
             Files.copy(file, link);
         }
