@@ -138,6 +138,9 @@ final class NativeLibrary {
     static Path unpacked(URL packed, String file, Path parent) throws IOException {
         URLConnection source = packed.openConnection();
         long bytes = source.getContentLengthLong();
+        if (!(source instanceof JarURLConnection)) {
+            source.getInputStream().close(); // The connection to a plain file has opened it.
+        }
         Path folder = parent.resolve(
                 "jangada-" + System.getProperty("user.name") + "-rocksdbjni-" + bytes);
         if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
@@ -167,7 +170,7 @@ final class NativeLibrary {
     private static long checksum(URLConnection source) throws IOException {
         return source instanceof JarURLConnection jar && jar.getJarEntry().getCrc() >= 0
                 ? jar.getJarEntry().getCrc()
-                : checksum(source.getInputStream());
+                : checksum(source.getURL().openStream());
     }
 
     private static long checksum(InputStream content) throws IOException {
