@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongToIntFunction;
 
 /**
  * Collects the state of all members as JSON. For each request of the page, it asks the other members through the connections between
@@ -27,8 +28,10 @@ import java.util.concurrent.CompletableFuture;
  * @param own the state of this member
  * @param peers asks the other members
  * @param events the events in the cluster
+ * @param stateVersions the state version of each peer; 0 if it is unknown
  */
-record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events) {
+record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events,
+        LongToIntFunction stateVersions) {
 
     static final Duration PATIENCE = Duration.ofMillis(800);
 
@@ -108,6 +111,11 @@ record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events) {
         member.getMemberAttributes().getClientUrlsList().forEach(urls::add);
         row.add("clientUrls", urls);
         row.add("figures", figures.isEmpty() ? JsonNull.INSTANCE : figures);
+        row.addProperty("release",
+                ReleaseNames.of(figures, stateVersions.applyAsInt(member.getID())));
+        if (figures.isEmpty()) {
+            own.outages().json(member.getID()).ifPresent(outage -> row.add("down", outage));
+        }
         return row;
     }
 }

@@ -17,11 +17,13 @@ import io.jangada.server.leader.LeaderCalls.Peers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
 import io.jangada.server.trace.Traces;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +34,12 @@ import org.jspecify.annotations.Nullable;
 public final class Console {
     private static final Status NOT_FOUND = Status.NOT_FOUND.withDescription("Not Found");
     private static final String CLIENTS = "clients/";
+    private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final HttpConfig config;
     private final ServerMetrics metrics;
     private final ClusterEvents events = new ClusterEvents(InstantSource.system());
+    private final Outages outages = new Outages(InstantSource.system());
     /** The starting thread writes each of the two once; the Netty loops read them. */
     private volatile @Nullable MemberFigures figures;
     private volatile @Nullable Serving serving;
@@ -47,6 +51,8 @@ public final class Console {
     private volatile Supplier<JsonObject> health = JsonObject::new;
     /** The starting thread writes it once; any thread reads it. */
     private volatile Function<String, Optional<String>> clients = order -> Optional.empty();
+    /** The starting thread writes it once; any thread reads it. */
+    private volatile LongToIntFunction stateVersions = peer -> 0;
 
     /** Receives an answer. One of its methods is called, once, by any thread. */
     public interface Answer {
@@ -79,17 +85,25 @@ public final class Console {
      */
     public Answerer attach(LocalMember member, Network network, Answerer others) {
         MemberFigures own = new MemberFigures(member, metrics, network, () -> health.get(),
-                GroupInternals.of(member.node()));
+                GroupInternals.of(member.node()), outages);
         figures = own;
         member.node().addObserver(events);
+        if (isOn()) {
+            member.loop().execute(() -> sampleConnections(member, network));
+        }
         return ClusterFigures.answerer(own, others);
+    }
+
+    private void sampleConnections(LocalMember member, Network network) {
+        member.loop().schedule(() -> sampleConnections(member, network), SAMPLE_NANOS);
+        outages.sample(network.stats());
     }
 
     /** Answers pages from now on. {@code access} knows their users. Must be called once, after {@link #attach}. */
     public void serve(AccessGuard access, Peers peers) {
         MemberFigures own = figures;
         if (own != null) {
-            ClusterFigures cluster = new ClusterFigures(own, peers, events);
+            ClusterFigures cluster = new ClusterFigures(own, peers, events, stateVersions);
             LastElection election = new LastElection(own.member(), own.group(), peers);
             LongSupplier nanos = own.member()::nanos;
             serving = new Serving(access, recent(own::whole, nanos), recent(cluster::whole, nanos),
@@ -100,6 +114,11 @@ public final class Console {
     /** Adds the fields of {@code judgement} to this member's figures. It must not block. Must be called once. */
     public void showHealth(Supplier<JsonObject> judgement) {
         health = judgement;
+    }
+
+    /** Lets the console name the releases of older peers by their state versions. Must be called once, before {@link #serve}. */
+    public void showVersions(LongToIntFunction byPeer) {
+        stateVersions = byPeer;
     }
 
     /**
@@ -179,13 +198,15 @@ public final class Console {
         });
     }
 
-    /* Needs no user, because the page needs this answer before it can ask for a password. */
+    /* Needs no user, because the page needs this answer before it can ask for a password. The metrics show a lost quorum to anyone, too. */
     private String about() {
         JsonObject about = new JsonObject();
         about.addProperty("console", config.console().text());
         about.addProperty("json", config.gateway());
         about.addProperty("requests", traces != null);
         about.addProperty("etcd", Versions.ETCD);
+        MemberFigures own = figures;
+        about.addProperty("quorumLost", own != null && own.isQuorumLost());
         return about.toString();
     }
 }

@@ -9,8 +9,12 @@ import io.jangada.raft.Status;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.server.internal.health.Check;
+import io.jangada.server.internal.health.Level;
+import io.jangada.server.internal.health.Report;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -23,17 +27,22 @@ import java.util.function.Supplier;
  * @param network the connections to the other members
  * @param health the member's judgement of itself, and its certificates
  * @param group looks inside the member's group
+ * @param outages since when peers have been disconnected
  */
 record MemberFigures(LocalMember member, ServerMetrics metrics, Network network,
-        Supplier<JsonObject> health, GroupInternals group) {
+        Supplier<JsonObject> health, GroupInternals group, Outages outages) {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
+    /** An election has finished after this many election timeouts, as in the health check. */
+    private static final long ELECTION_TIMEOUTS_MAX = 3;
 
     /* The state and the latencies. */
     private JsonObject row() {
         RaftStatus status = member.status();
         JsonObject row = new JsonObject();
         row.addProperty("id", Ids.text(member.memberId()));
+        row.addProperty("release", ReleaseNames.OWN);
+        row.addProperty("quorumLost", isQuorumLost());
         row.addProperty("millis", member.nanos() / NANOS_PER_MILLI);
         row.addProperty("role", status.role().name());
         row.addProperty("leader", Ids.text(status.leader()));
@@ -57,6 +66,18 @@ record MemberFigures(LocalMember member, ServerMetrics metrics, Network network,
         health.get().asMap().forEach(row::add);
         row.add("times", Times.of(metrics));
         return row;
+    }
+
+    /** Whether the member has been unable to reach a leader for longer than an election takes. */
+    boolean isQuorumLost() {
+        long leader = member.status().leader();
+        if (leader != 0) { // A learner never campaigns, so it keeps a leader that has fallen silent.
+            return outages.hasLasted(leader,
+                    ELECTION_TIMEOUTS_MAX * member.config().electionTimeoutMillis())
+                    && !network.isConnected(leader);
+        }
+        return Report.parse(health.get().toString())
+                .flatMap(report -> report.level(Check.QUORUM)).equals(Optional.of(Level.PROBLEM));
     }
 
     /** The member's state, its connections and its inside; on the leader also the progress of the other members' logs. */
