@@ -46,7 +46,7 @@ class ClientsViewTest {
     void onlyRootSeesTheClientsAndTheirNamesStayText() {
         pages.excuse(".*status of 40[03].*");
         Page other = openAs(SCRIPT);
-        assertThat(other.getByText("Only users with the role root see the clients.")).isVisible();
+        assertThat(other.getByText("You need the root role to list the clients.")).isVisible();
         assertThat(other.locator("tbody tr")).hasCount(0);
         other.evaluate(
                 "import('/console/api.js').then(api => setInterval(() => api.call('maintenance/status').catch(api.reason), 500))");
@@ -61,6 +61,26 @@ class ClientsViewTest {
                 .setPath(Pages.PICTURES.resolve("console-clients.png")));
         page.setViewportSize(390, 900);
         Pages.fits(page);
+    }
+
+    @Test
+    void aReadOnlyOverviewOfOneMemberPlaysAClientsWrite() {
+        pages.excuse(".*status of 400.*");
+        Page page = openAs("root");
+        assertThat(page.locator("h1")).hasText("Clients");
+        Pages.visit(page, "Overview");
+        assertThat(page.locator(".member .chip")).hasText("leader");
+        assertThat(page.locator(".alone")).containsText("no Raft messages");
+        assertThat(page.locator("main button:visible"))
+                .hasText(new String[]{"Trace", "Play the next write"});
+        Pages.screenshot(page, "overview-one");
+
+        Pages.button(page, "Play the next write").click();
+        assertThat(page.locator(".caption")).containsText("Waiting");
+        page.evaluate("import('/console/api.js').then(api => api.call('kv/put', {key: 'YQ=='}))");
+
+        assertThat(page.locator(".story .title")).containsText("Put");
+        assertThat(page.locator(".step")).not().containsText("received");
     }
 
     private Page openAs(String user) {

@@ -2,6 +2,8 @@
 package io.jangada.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.jangada.console.Pages.screenshot;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -43,19 +45,52 @@ class ClusterViewTest {
         assertThat(findings).containsText(members.getLast().name() + " has set aside");
         assertThat(findings).containsText(MARKUP);
         assertThat(sentence).containsText(
-                Pattern.compile("All 3 members answer; .+ leads. The members report .*warning"));
+                Pattern.compile(
+                        "All 3 members are reachable; .+ is the leader. The members report .*warning"));
         Files.delete(damaged);
         assertThat(findings).not().containsText("has set aside");
 
+        Locator heap = page.locator(".chart").last().locator("strong");
+        assertThat(heap).containsText(new String[]{"iB", "iB", "iB"});
         members.get(1).kill();
+        assertThat(heap).containsText(new String[]{"iB", "down since", "iB"});
+        assertThat(page.locator("#quorum")).isEmpty();
+        String downSince = heap.nth(1).innerText().replaceAll(".* ", "");
         members.get(2).kill();
-        assertThat(sentence).containsText("1 of 3 members answers; that is no majority");
+        assertThat(sentence).containsText("1 of 3 members is reachable; that is not a quorum");
         assertThat(findings.locator("li").first()).containsText("After the loss of a majority");
         assertThat(findings).containsText("is not connected to " + members.getLast().name());
         assertThat(page.locator(".away").first()).containsText("Connection refused");
         assertThat(page.locator("main")).not().containsText("(..)");
-        assertThat(page.locator(".events")).containsText("This member knew of no leader");
-        picture(page, "console-cluster-trouble");
+        assertThat(page.locator(".events")).containsText("This member had no leader");
+        screenshot(page, "cluster-trouble");
+
+        page.reload();
+        assertThat(page.locator(".away").first())
+                .containsText(Pattern.compile("down since .*" + downSince));
+        everyPageShowsTheLostQuorum(page);
+        ETCD.cluster().startAll();
+        assertThat(page.locator("#quorum")).isEmpty();
+    }
+
+    private void everyPageShowsTheLostQuorum(Page page) {
+        pages.excuse("Failed to load resource: .*");
+        page.setViewportSize(1440, 900);
+        Locator banner = page.locator("#quorum").getByText("Quorum lost");
+        for (String view : List.of("Data", "Clients", "Cluster", "Overview", "Flow")) {
+            Pages.visit(page, view);
+            page.waitForResponse(Pattern.compile("/api/(member|cluster)$"), () -> {});
+            assertThat(banner).isInViewport();
+        }
+        screenshot(page, "quorum-lost");
+        Pages.needsNoScrolling(page);
+
+        page.route("**/api/cluster", Route::abort);
+        assertThat(page.locator("#standing")).hasText("No response");
+        assertThat(banner).isHidden();
+        page.evaluate("import('/console/api.js').then(api => api.askForLogin())");
+        assertThat(page.locator("h1")).hasText("Log in");
+        assertThat(banner).isInViewport();
     }
 
     /* The test kit has no TLS and no earlier release, so the test edits the member's answer. */
@@ -78,17 +113,10 @@ class ClusterViewTest {
         Locator cards = page.locator(".members");
         assertThat(cards).containsText("75 % of 1.0 KiB");
         assertThat(cards).containsText("certificate for clients: 12 days left");
-        assertThat(cards).containsText("authority for peers: expired");
-        assertThat(cards).containsText("not told by this release");
+        assertThat(cards).containsText("CA for peers: expired");
+        assertThat(cards).containsText("not reported by this release");
         assertThat(page.locator(".lead:not(.warning)")).not().containsText("All checks pass");
-        picture(page, "console-cluster-certificates");
+        screenshot(page, "cluster-certificates");
         page.unrouteAll();
-    }
-
-    private static void picture(Page page, String name) {
-        Pages.fits(page);
-        Pages.hasNoWordsOfJavaScript(page);
-        page.screenshot(
-                new Page.ScreenshotOptions().setPath(Path.of("target/screenshots", name + ".png")));
     }
 }

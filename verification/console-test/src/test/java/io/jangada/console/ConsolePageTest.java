@@ -7,6 +7,7 @@ import static io.jangada.console.Pages.PICTURES;
 import static io.jangada.console.Pages.SCRIPT;
 import static io.jangada.console.Pages.hasNoWordsOfJavaScript;
 import static io.jangada.console.Pages.named;
+import static io.jangada.console.Pages.screenshot;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +30,7 @@ import io.jangada.testkit.EtcdExtension;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -61,6 +63,79 @@ class ConsolePageTest {
     }
 
     @Test
+    void oneButtonPlaysEveryStepOfAPut() {
+        Page page = pages.open(leader(), "overview", 390, ColorScheme.DARK);
+        // The test fires the player's timer, which it recognizes by its delay.
+        page.evaluate(
+                """
+                        () => {
+                          const set = setTimeout, clear = clearTimeout;
+                          window.setTimeout = (task, millis) => millis === 2500 ? (window.due = task, -1) : set(task, millis);
+                          window.clearTimeout = id => id === -1 ? window.due = null : clear(id);
+                        }""");
+        assertThat(page.locator(".message.live")).hasCount(4);
+        screenshot(page, "overview-390");
+        Pages.button(page, "Play a put").press("Enter");
+        List<String> recorded = stepsOf(page, "Put");
+        assertThat(Pages.button(page, "Pause")).isFocused();
+        page.keyboard().press("Enter");
+        assertThat(page.evaluate("due === null")).isEqualTo(true);
+        page.keyboard().press("Enter");
+
+        Object played = page.evaluate(
+                """
+                        () => {
+                          const current = () => document.querySelector('.track [aria-current=true]').title, names = [current()];
+                          while (due) {
+                            due();
+                            names.push(current());
+                          }
+                          return names;
+                        }""");
+
+        assertThat(played).isEqualTo(recorded);
+        assertThat(recorded).containsSubsequence("received", "fsync", "committed", "answered");
+        screenshot(page, "overview-put-390");
+        Pages.button(page, "Replay").click();
+        assertThat(page.locator(".message")).hasCount(1);
+        Pages.button(page, "Close").click();
+        assertThat(page.evaluate("due === null")).isEqualTo(true);
+    }
+
+    /* The test adds a learner and a member of an old release to the real response, as copies of a follower. */
+    @Test
+    void fiveMembersFitALaptopWithALearnerAndAnOlderRelease() {
+        Page page = pages.open(leader(), "overview", 1440, ColorScheme.DARK);
+        page.evaluate(
+                """
+                        name => {
+                          const parse = Response.prototype.json;
+                          Response.prototype.json = async function () {
+                            const body = await parse.call(this), follower = body.members?.find(one => one.figures?.role === 'FOLLOWER');
+                            if (follower) {
+                              body.members.push({...follower, self: false, id: 'a', name, learner: true, release: name},
+                                {...follower, self: false, id: 'b', name: 'old', release: '0.2',
+                                  figures: {...follower.figures, inside: undefined, peers: undefined, health: undefined}});
+                            }
+                            return body;
+                          };
+                        }""",
+                SCRIPT);
+
+        assertThat(page.locator(".member")).hasCount(5);
+        assertThat(page.locator(".member").first()).containsText(SCRIPT + " learner");
+        assertThat(page.locator(".member[data-member=old]"))
+                .containsText(Pattern.compile("Jangada 0.2.*does not report its entries"));
+        assertThat(page.locator(".message.live")).hasCount(5);
+        assertThat(page.locator("main script")).hasCount(0);
+        screenshot(page, "overview-five");
+        Pages.needsNoScrolling(page);
+        Pages.visit(page, "Flow");
+        screenshot(page, "flow-five");
+        Pages.needsNoScrolling(page);
+    }
+
+    @Test
     void aPartExplainsItselfByKeyboardAndAFlowLightsItsParts() {
         Page page = pages.open(leader(), "flow", 1280, ColorScheme.LIGHT);
         page.locator("[data-box=Storage] button").focus();
@@ -79,12 +154,12 @@ class ConsolePageTest {
         URI follower = ETCD.cluster().endpoints().stream().filter(one -> !one.equals(leader()))
                 .findFirst().orElseThrow();
         Page page = pages.open(follower, "flow", 1280, ColorScheme.LIGHT);
-        Pages.button(page, "A read").click();
+        Pages.trace(page, "A read");
         assertThat(stepsOf(page, "Range")).containsSubsequence("received", "index asked",
                 "quorum asked", "confirmed", "index known", "applied", "read", "answered");
 
-        Pages.button(page, "The next write").click();
-        assertThat(page.locator(".caption")).containsText("waits a minute");
+        Pages.trace(page, "The next write");
+        assertThat(page.locator(".caption")).containsText("Waiting up to a minute");
         put(follower, "of another client", "v");
         assertThat(stepsOf(page, "of another client")).containsSubsequence("received", "proposed",
                 "forwarded", "appended", "sent", "appended", "fsync", "acknowledged", "committed",
@@ -96,13 +171,13 @@ class ConsolePageTest {
         Page page = pages.open(leader(), "flow", 1280, ColorScheme.LIGHT);
         List<Route> held = new ArrayList<>();
         page.route("**/console/api/requests/*", held::add);
-        Pages.button(page, "A read").click();
+        Pages.trace(page, "A read");
         page.waitForCondition(() -> !held.isEmpty());
 
         page.route("**/console/api/unanswered", ignored -> {});
         assertThat(page.evaluate(
                 "import('/console/api.js').then(api => api.askBriefly('unanswered').catch(api.reason))"))
-                .isEqualTo("the member did not answer within 3 s");
+                .isEqualTo("the member did not respond within 3 s");
         held.getFirst().resume();
 
         assertThat(stepsOf(page, "Range")).contains("answered");
@@ -142,6 +217,7 @@ class ConsolePageTest {
             channel.shutdownNow();
         }
         Page page = pages.open(leader(), "flow", 390, ColorScheme.LIGHT);
+        Pages.button(page, "Trace").click();
         page.locator(".requests button").filter(new Locator.FilterOptions().setHasText(SCRIPT))
                 .first().click();
         assertThat(page.locator(".story code")).containsText(SCRIPT);

@@ -88,12 +88,13 @@ class DataRightsTest {
     @Test
     void userWithOnlyACertificateWorksWithinTheRoles() throws Exception {
         Page page = openAs("alice");
-        assertThat(page.locator(".who")).containsText("You are alice, by your certificate.");
+        assertThat(page.locator(".who"))
+                .containsText("You are alice, authenticated by your client certificate.");
         assertThat(page.locator(".heads")).containsText("2 keys");
         assertThat(page.locator(".node button .key"))
                 .hasText(new String[]{"apps/", "motd", "shop/"});
         button(page, "motd").click();
-        assertThat(page.getByText("Your roles do not let you change this key.")).isVisible();
+        assertThat(page.getByText("You do not have write permission for this key.")).isVisible();
 
         button(page, "Watch").click();
         assertThat(page.getByText("Nothing yet.")).isVisible();
@@ -103,7 +104,7 @@ class DataRightsTest {
         button(page, "Save").click();
         assertThat(page.locator(".events li")).containsText("apps/shop/price = new");
 
-        page.getByLabel("Keys that contain").fill("o");
+        page.getByLabel("Search text").fill("o");
         button(page, "Show").click();
         assertThat(page.getByText("Found 2 in all 2 keys.")).isVisible();
         button(page, "Users and roles").click();
@@ -132,7 +133,7 @@ class DataRightsTest {
     void certificateOfNoUserLeavesThePassword() throws Exception {
         pages.excuse("Failed to load resource: .* status of 400.*");
         Page page = openAs("laptop");
-        assertThat(page.getByText("Your roles let you read no keys.")).isVisible();
+        assertThat(page.getByText("You do not have read permission for any key.")).isVisible();
 
         button(page, "Log in with a password").click();
         logIn(page, "right");
@@ -155,7 +156,7 @@ class DataRightsTest {
             logIn(page, "right");
             button(page, "hidden").click();
             assertThat(page.getByText("The value is empty.")).isVisible();
-            assertThat(page.getByText("This console only reads.")).isVisible();
+            assertThat(page.getByText("This console is read-only.")).isVisible();
             assertThat(page.locator("textarea")).hasCount(0);
             page.locator("#leave").click();
             assertThat(page.getByLabel("Password")).isVisible();
@@ -165,7 +166,7 @@ class DataRightsTest {
     }
 
     private static void logIn(Page page, String password) {
-        page.getByLabel("Name").fill("root");
+        page.getByLabel("Username").fill("root");
         page.getByLabel("Password").fill(password);
         page.keyboard().press("Enter");
     }

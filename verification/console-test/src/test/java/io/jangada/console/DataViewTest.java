@@ -156,7 +156,7 @@ class DataViewTest {
         name.fill("taken");
         page.getByLabel("New value").fill("mine");
         button(page, "Create").click();
-        assertThat(page.getByText("This key exists already")).isVisible();
+        assertThat(page.getByText("This key already exists")).isVisible();
         assertThat(keys.get("taken")).contains("first");
 
         name.fill("free\\xff");
@@ -192,7 +192,7 @@ class DataViewTest {
         button(page, "Save").click();
         assertThat(page.getByText("may or may not have happened")).isVisible();
         button(page, "Save").click();
-        assertThat(page.getByText("The key has this value already")).isVisible();
+        assertThat(page.getByText("The key already has this value")).isVisible();
     }
 
     @Test
@@ -221,21 +221,21 @@ class DataViewTest {
         button(page, "More").click();
         assertThat(page.locator(".inside li button").last()).hasText("10099");
 
-        page.getByLabel("Keys that contain").fill("9999");
+        page.getByLabel("Search text").fill("9999");
         button(page, "Show").click();
         assertThat(button(page, "Search the rest")).isVisible();
         assertThat(page.getByText("Found 2 in the first 21,300 of 30,010 keys.")).isVisible();
         button(page, "Search the rest").click();
         assertThat(page.getByText("Found 3 in all 30,010 keys.")).isVisible();
 
-        page.getByLabel("Keys that contain").fill("flat/100");
+        page.getByLabel("Search text").fill("flat/100");
         button(page, "Show").click();
         assertThat(page.getByText("Found 50 in the first 50 of")).isVisible();
         button(page, "Search the rest").click();
         assertThat(page.locator(".hits li").nth(50)).hasText("flat/10050");
 
-        page.getByLabel("Keys that begin with").fill("s");
-        page.getByLabel("Keys that contain").fill("needle");
+        page.getByLabel("Key prefix").fill("s");
+        page.getByLabel("Search text").fill("needle");
         page.getByLabel("Search values too").check();
         button(page, "Show").click();
         assertThat(page.getByText("Found 4 in all 4 keys.")).isVisible();
@@ -303,17 +303,17 @@ class DataViewTest {
         assertThat(page.getByRole(AriaRole.ROWHEADER)).hasText(new String[]{"u", SCRIPT});
         hasNoWordsOfJavaScript(page);
         Pages.fits(page);
-        Locator grant = page.getByRole(AriaRole.FORM, named("Allow keys"));
+        Locator grant = page.getByRole(AriaRole.FORM, named("Grant permission"));
         grant.getByLabel("Role").fill(SCRIPT);
-        assertThat(pages.decline(button(page, "Allow keys"))).endsWith("read all keys?");
-        grant.getByLabel("Keys that begin with").fill("a/");
-        assertThat(pages.decline(button(page, "Allow keys"))).contains("Replace");
+        assertThat(pages.decline(button(page, "Grant permission"))).endsWith("read all keys?");
+        grant.getByLabel("Key prefix").fill("a/");
+        assertThat(pages.decline(button(page, "Grant permission"))).contains("Replace");
         assertThat(pages.decline(button(page, "Delete").first())).isEqualTo("Delete the user u?");
         assertThat(pages.decline(button(page, "Delete").last())).startsWith("Delete the role");
         pages.agree(button(page, "Delete").first());
         assertThat(page.getByRole(AriaRole.ROWHEADER)).hasText(new String[]{SCRIPT});
         assertThat(page.getByRole(AriaRole.LISTITEM))
-                .hasText("read and write keys that begin with a/");
+                .hasText("read and write keys with the prefix a/");
         pages.agree(button(page, "Delete"));
         assertThat(page.getByRole(AriaRole.ROWHEADER)).hasCount(0);
     }

@@ -2,6 +2,7 @@
 package io.jangada.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.jangada.console.Pages.screenshot;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
@@ -31,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The flow view of {@code jangada demo}, while its buttons harm the members. Each test leaves the cluster whole. */
+/** The overview and the flow view of {@code jangada demo}, while its buttons harm the members. Each test leaves the cluster whole. */
 @Tag("thorough")
 @Tag("browser")
 class FlowViewTest {
@@ -62,18 +64,78 @@ class FlowViewTest {
         demo.close();
     }
 
-    @ParameterizedTest
-    @CsvSource({"1200, LIGHT", "1200, DARK", "390, LIGHT", "390, DARK"})
-    void aPutPassesAllFlowsAndTheLogsConvergeAfterAnElection(int width, ColorScheme scheme)
-            throws IOException {
-        Page page = open(demo.url(), width, scheme);
-        String name = width + "-" + scheme.name().toLowerCase(Locale.ROOT);
+    /* Also records the README's animation. */
+    @Test
+    void theFirstScreenShowsMessagesAPutAndAFailover() throws IOException {
+        Page page = open(demo.url(), 1280, ColorScheme.LIGHT);
+        page.setViewportSize(1280, 820);
         Animation film = new Animation();
-        boolean isFilmed = name.equals("1200-light");
+        String leader = awaitWhole(page);
+        assertThat(page.locator("main :is(button, input):visible")).hasCount(6);
+        assertThat(
+                page.locator(".release").getByText(Pattern.compile("^Jangada \\d+\\.\\d+\\.\\d+")))
+                .hasCount(3);
+        assertThat(page.locator(".message[data-from=" + leader + "] b:text-is('MsgHeartbeat')"))
+                .hasCount(2);
+        assertThat(page.locator(".message[data-to=" + leader + "] b:text-is('MsgHeartbeatResp')"))
+                .hasCount(2);
+        screenshot(page, "overview");
+        film.add(page, FRAME);
+
+        Pages.button(page, "Play a put").click();
+        Pages.button(page, "Pause").click();
+        film(page, film, "appended", "sent", "fsync", "acknowledged", "committed", "answered");
+        assertThat(page.locator(".message b").allTextContents()).containsSubsequence("Request",
+                "MsgApp", "MsgAppResp", "Response");
+        screenshot(page, "overview-put");
+        Pages.visit(page, "Flow");
+        Pages.button(page, "Play a put").click();
+        Pages.button(page, "Pause").click();
+        film(page, film, "proposed", "sent", "fsync", "applied");
+
+        Pages.visit(page, "Overview");
+        fault(page, "Kill", leader);
+        assertThat(log(page, leader)).containsText(Pattern.compile("Jangada \\d.*down since"));
+        assertThat(
+                page.locator(".message.dropped[data-to=" + leader + "] b"))
+                .hasText(new String[]{"MsgHeartbeat"});
+        assertThat(page.locator(".message[data-from=" + leader + "]")).hasCount(0);
+        screenshot(page, "overview-killed");
+        film.add(page, FRAME.multipliedBy(2));
+        fault(page, "Restart", leader);
+        awaitWhole(page);
+        assertThat(page.locator(".member a").getByText("peers")).hasCount(0);
+        assertThat(page.locator(".message.live")).hasCount(4);
+        film.add(page, FRAME);
+        film.write(Pages.PICTURES.resolve("console.gif"));
+    }
+
+    @Test
+    void theFaultMenusWorkByKeyboardEvenIfNoMemberResponds() {
+        Page page = open(demo.url(), 1440, ColorScheme.DARK);
+        page.route("**/console/api/cluster",
+                route -> route.fulfill(new Route.FulfillOptions().setStatus(503)));
+        page.reload();
+        assertThat(page.locator("main")).hasClass(OLD);
+
+        Pages.button(page, "Faults for m2").press("Enter");
+        page.keyboard().press("Tab");
+        assertThat(Pages.button(page, "Kill m2")).isFocused();
+        screenshot(page, "faults");
+        page.keyboard().press("Escape");
+        assertThat(Pages.button(page, "Faults for m2")).isFocused();
+        assertThat(Pages.button(page, "Kill m2")).isHidden();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1440, LIGHT", "1440, DARK", "390, LIGHT", "390, DARK"})
+    void aPutPassesAllFlowsAndTheLogsConvergeAfterAnElection(int width, ColorScheme scheme) {
+        Page page = open(demo.url() + "#flow", width, scheme);
+        String name = width + "-" + scheme.name().toLowerCase(Locale.ROOT);
         String leader = awaitWhole(page);
         showsEveryNameAndClass(page);
 
-        Pages.button(page, "Send a put").click();
+        Pages.button(page, "Play a put").click();
         assertThat(page.locator(".story .title")).containsText("Put");
         List<String> put = walk(page);
         assertThat(put).anyMatch(step -> step.matches("request m. proposed.*"))
@@ -81,62 +143,48 @@ class FlowViewTest {
                 .anyMatch(step -> step.startsWith("receiving " + leader + " acknowledged"))
                 .anyMatch(step -> step.matches("applying (?!" + leader + ")m. fsync.*"))
                 .anyMatch(step -> step.matches("applying m. applied.*"));
-        if (isFilmed) {
-            film(page, film, "proposed", "appended", "sent", "written", "fsync", "acknowledged",
-                    "committed", "applying", "applied");
-        }
         page.locator(".track [title=written]").first().click();
         screenshot(page, "put-" + name);
 
         Pages.button(page, "Close").click();
-        Pages.button(page, "Kill " + leader).click();
+        fault(page, "Kill", leader);
         assertThat(log(page, leader)).hasClass(OLD);
         assertThat(page.locator(".heading .lead"))
-                .hasText(Pattern.compile("^(?!" + leader + ")m. leads"));
+                .hasText(Pattern.compile("^(?!" + leader + ")m. is the leader"));
         assertThat(page.locator(".log:not(.old) .progress").getByText("replicate")).hasCount(1);
-        assertThat(log(page, leader)).containsText(Pattern.compile("no answer; \\d+ s old"));
-        assertThat(log(page, leader).locator(".bar")).hasCSS("filter", "none");
+        assertThat(log(page, leader)).containsText(Pattern.compile("down since .*\\d\\d:\\d\\d"));
+        assertThat(log(page, leader).locator(".body")).hasCSS("filter", "none");
         assertThat(log(page, leader).locator(".entry.committed").last()).hasCSS("background-image",
                 Pattern.compile("^repeating"));
         showsOnlyWholeReadys(page);
         screenshot(page, "killed-" + name);
-        if (isFilmed) {
-            film.add(page, FRAME);
-        }
-        Pages.button(page, "The last election").click();
+        Pages.trace(page, "The last election");
         assertThat(page.locator(".story .title")).containsText("is elected");
         assertThat(walk(page).stream().map(step -> step.replaceAll("^\\S+ \\S+ |\\..*", "")))
                 .containsSubsequence("pre candidate", "pre vote granted", "candidate",
                         "vote granted", "leader", "follows");
         StepChecks.ofElection(page);
         screenshot(page, "election-" + name);
-        if (isFilmed) {
-            film(page, film, "pre candidate", "vote granted", "leader", "first commit");
-        }
 
         Pages.button(page, "Close").click();
-        Pages.button(page, "Restart " + leader).click();
+        fault(page, "Restart", leader);
         awaitWhole(page);
-        assertThat(log(page, leader).locator(".entry.committed").last()).hasText(
-                page.locator(".heading .lead").innerText().replaceAll(".* term |\\.", ""));
+        assertThat(log(page, leader).locator(".entry.committed").last()).hasAttribute("data-term",
+                page.locator(".heading .lead").innerText().replaceAll(".* term |\\..*", ""));
         screenshot(page, "converged-" + name);
-        if (isFilmed) {
-            film.add(page, FRAME.multipliedBy(2));
-            film.write(Pages.PICTURES.resolve("console.gif"));
-        }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void eachStepOfAPutShowsTheEntryWhereItWas(boolean isAtTheLeader) {
-        Page ofDemo = open(demo.url(), 1200, ColorScheme.LIGHT);
+        Page ofDemo = open(demo.url() + "#flow", 1440, ColorScheme.LIGHT);
         String leader = awaitWhole(ofDemo);
         String member = MEMBERS.stream().filter(one -> one.equals(leader) == isAtTheLeader)
                 .findFirst().orElseThrow();
-        Page page = open(clientUrl(ofDemo, member) + "/console", 1200, ColorScheme.LIGHT);
+        Page page = open(clientUrl(ofDemo, member) + "/console#flow", 1440, ColorScheme.LIGHT);
         long last = Long.parseLong(requireNonNull(log(page, leader).getAttribute("data-last")));
-        Pages.button(page, "The next write").click();
-        assertThat(page.locator(".caption")).containsText("waits a minute");
+        Pages.trace(page, "The next write");
+        assertThat(page.locator(".caption")).containsText("Waiting up to a minute");
 
         put(page);
         assertThat(page.locator(".story .title")).containsText("Put");
@@ -172,11 +220,9 @@ class FlowViewTest {
                 .isEqualTo("whole");
     }
 
-    private static void screenshot(Page page, String name) {
-        Pages.fits(page);
-        Pages.hasNoWordsOfJavaScript(page);
-        page.screenshot(new Page.ScreenshotOptions().setFullPage(true)
-                .setPath(Pages.PICTURES.resolve("console-" + name + ".png")));
+    private static void fault(Page page, String action, String member) {
+        Pages.button(page, "Faults for " + member).click();
+        Pages.button(page, action + " " + member).click();
     }
 
     private static void showsEveryNameAndClass(Page page) {
@@ -196,11 +242,15 @@ class FlowViewTest {
         Object told = page.evaluate(
                 """
                         () => {
-                          const [picture, step, next] = ['.picture', '.step', '.story .main'].map(one => document.querySelector(one));
+                          const [picture, step, next] = ['.picture', '.step', '.story .next'].map(one => document.querySelector(one));
                           const steps = [];
+                          document.querySelector('.track [data-at="0"]').click();
                           for (let more = true; more; more = !next.disabled, next.click()) {
                             steps.push([picture.querySelector('.lit') && picture.dataset.flow, picture.dataset.member,
                               step.textContent.replace(/^.*?: /, '')].join(' '));
+                            if (innerWidth >= 1440 && document.documentElement.scrollHeight > innerHeight) {
+                              throw new Error('the page scrolls at ' + step.textContent);
+                            }
                           }
                           return steps.join('|');
                         }""");
@@ -223,7 +273,7 @@ class FlowViewTest {
 
     @Test
     void onlyTheFiguresOfAFollowerThatIsCutOffChange() {
-        Page page = open(demo.url(), 1200, ColorScheme.LIGHT);
+        Page page = open(demo.url() + "#flow", 1440, ColorScheme.LIGHT);
         String leader = awaitWhole(page);
         List<String> followers = MEMBERS.stream().filter(one -> !one.equals(leader)).toList();
         String cut = followers.getFirst();
@@ -231,11 +281,11 @@ class FlowViewTest {
         Pages.button(page, leader).click();
         assertThat(answers(page, cut)).hasText(NUMBER);
 
-        Pages.button(page, "Cut off " + cut).click();
+        fault(page, "Partition", cut);
         assertThat(answers(page, cut)).hasText("·");
         assertThat(log(page, cut)).hasClass(OLD);
         String behind = requireNonNull(log(page, cut).getAttribute("data-last"));
-        Pages.button(page, "Send a put").click();
+        Pages.button(page, "Play a put").click();
         Pages.button(page, "Close").click();
         assertThat(log(page, other)).not().hasAttribute("data-last", behind);
         Pages.button(page, leader).click();
@@ -245,10 +295,10 @@ class FlowViewTest {
         assertThat(log(page, other).locator(".progress")).containsText("replicate");
         assertThat(log(page, cut).locator(".progress")).containsText("match " + behind + ",");
         assertThat(page.locator(".trips [data-peer=" + cut + "]"))
-                .hasText(Pattern.compile("away|–"));
+                .hasText(Pattern.compile("down|–"));
         assertThat(page.locator(".trips [data-peer=" + other + "]")).containsText("ms");
         screenshot(page, "cut-off");
-        Pages.button(page, "Reconnect " + cut).click();
+        fault(page, "Reconnect", cut);
         awaitWhole(page);
     }
 
@@ -259,7 +309,7 @@ class FlowViewTest {
 
     @Test
     void aSlowDiskShowsAtTheWalOfItsMember() throws Exception {
-        Page page = open(demo.url(), 1200, ColorScheme.DARK);
+        Page page = open(demo.url() + "#flow", 1440, ColorScheme.DARK);
         String leader = awaitWhole(page);
         String slow = leader.equals("m3") ? "m2" : "m3";
         Process strace = new ProcessBuilder("strace", "-o", "/dev/null", "-p", walThread(slow),
@@ -269,7 +319,7 @@ class FlowViewTest {
         try {
             String said = String.valueOf(strace.errorReader(StandardCharsets.UTF_8).readLine());
             assumeTrue(said.endsWith("attached"), "needs the right to attach strace: " + said);
-            page.getByLabel("Steady puts").check();
+            page.getByLabel("Background writes").check();
 
             Pages.button(page, slow).click();
             assertThat(page.locator("[data-box=WAL] .force")).hasText(SLOW);
@@ -282,7 +332,7 @@ class FlowViewTest {
         } finally {
             strace.destroy();
             strace.waitFor();
-            page.getByLabel("Steady puts").uncheck();
+            page.getByLabel("Background writes").uncheck();
         }
         awaitWhole(page);
     }
@@ -314,19 +364,20 @@ class FlowViewTest {
 
     @Test
     void thePageOfAFrozenMemberSaysThatItsFiguresAreOld() {
-        Page ofDemo = open(demo.url(), 1200, ColorScheme.LIGHT);
+        Page ofDemo = open(demo.url() + "#flow", 1440, ColorScheme.LIGHT);
         awaitWhole(ofDemo);
         Page own = open(clientUrl(ofDemo, "m2") + "/console#cluster", 390, ColorScheme.LIGHT);
         assertThat(own.locator("#standing")).hasText(Pattern.compile("m2: (leader|follower)"));
-        assertThat(own.locator("#age")).hasText(Pattern.compile("figures \\d s old"));
+        assertThat(own.locator("#age")).hasText(Pattern.compile("updated \\d s ago"));
 
-        Pages.button(ofDemo, "Freeze m2").click();
+        fault(ofDemo, "Freeze", "m2");
         assertThat(own.locator(".lead:visible")).hasText(Pattern
                 .compile(
-                        "No answer for \\d+ s: the member did not answer within 3 s. The figures below are old."));
-        assertThat(own.locator("#standing")).hasText("No answer");
+                        "No response for \\d+ s: the member did not respond within 3 s. The data below is stale."));
+        assertThat(own.locator("#standing")).hasText("No response");
+        assertThat(own.locator("#quorum")).isEmpty();
         screenshot(own, "frozen");
-        Pages.button(ofDemo, "Thaw m2").click();
+        fault(ofDemo, "Resume", "m2");
         assertThat(own.locator("main")).not().hasClass(OLD);
         awaitWhole(ofDemo);
     }
@@ -334,7 +385,7 @@ class FlowViewTest {
     private Page open(String url, int width, ColorScheme scheme) {
         pages.excuse("Failed to load resource: .*503.*"); // Between two members, the demo has none to ask.
         return pages.open(url, new Browser.NewContextOptions().setColorScheme(scheme)
-                .setViewportSize(width, width < 500 ? 844 : 1300)
+                .setViewportSize(width, width < 500 ? 844 : 900)
                 .setReducedMotion(ReducedMotion.REDUCE));
     }
 

@@ -121,6 +121,32 @@ final class Pages implements BeforeEachCallback, AfterEachCallback {
         return page.getByRole(AriaRole.BUTTON, named(name));
     }
 
+    /** Selects {@code item} in the menu <em>Trace</em>. */
+    static void trace(Page page, String item) {
+        button(page, "Trace").click();
+        button(page, item).click();
+    }
+
+    /** Opens {@code view} without reloading the page. */
+    static void visit(Page page, String view) {
+        page.getByRole(AriaRole.LINK, named(view)).click();
+        PlaywrightAssertions.assertThat(page.locator("h1")).hasText(view);
+    }
+
+    /** Checks the layout, and saves a picture of the whole page. */
+    static void screenshot(Page page, String name) {
+        page.screenshot(new Page.ScreenshotOptions().setFullPage(true)
+                .setPath(PICTURES.resolve("console-" + name + ".png")));
+        fits(page);
+        hasNoWordsOfJavaScript(page);
+    }
+
+    /** Waits until the page is no taller than its window. */
+    static void needsNoScrolling(Page page) {
+        page.waitForCondition(() -> Boolean.TRUE
+                .equals(page.evaluate("document.documentElement.scrollHeight <= innerHeight")));
+    }
+
     static Page.GetByRoleOptions named(String name) {
         return new Page.GetByRoleOptions().setName(name).setExact(true);
     }

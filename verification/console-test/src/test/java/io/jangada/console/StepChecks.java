@@ -24,7 +24,7 @@ final class StepChecks {
                 return all('.tabs[aria-label=Member] button').map(tab => {
                   tab.click();
                   const row = `.step-log[data-member=${tab.textContent}] `, followed = all('.followed');
-                  const other = one('.step').textContent.includes(`MsgAppResp of ${tab.textContent}:`) ? 'known stable' : '';
+                  const other = one('.step').textContent.includes(`MsgAppResp from ${tab.textContent}:`) ? 'known stable' : '';
                   return [one('.step').dataset.member === tab.textContent ? dot.title : other, tab.textContent,
                     followed.map(mark => mark.closest('.box').dataset.box), followed.map(mark => mark.textContent).join(';'),
                     one(row + '.entry:last-child').className, one('[data-box=Step] b')?.textContent].join('|');

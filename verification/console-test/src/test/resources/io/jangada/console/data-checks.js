@@ -32,14 +32,14 @@ async seed => {
   const numbered = prefix => Array.from({length: 2000}, (ignored, at) => `${prefix}${at}\n`).join("");
   const different = differenceView(numbered("a"), numbered("b"));
   expect("a long difference", different.firstChild.textContent, "2,000 lines removed, 2,000 lines added."
-    + " The values differ too much to find all lines that they share. Only the first changes are shown.");
+    + " The values differ too much for a minimal diff. Only the first changes are shown.");
   expect("its rows", different.lastChild.childElementCount, 1000);
   expect("white space in JSON", differenceView("[1]", "[ 1]").lastChild.textContent, "- [1]+ [ 1]");
   expect("a long value", valueView("\0".repeat(1 << 20)).textContent.match(/Only the beginning|\n3ff0|\n4000/g).join(), "Only the beginning,\n3ff0");
 
   expect("JSON", formatOf('{"2":12345678901234567890,"1":[1.0,1e400,-0,{ }],"1":"a, \\"b\\": [\\\\"}').text,
     '{\n  "2": 12345678901234567890,\n  "1": [\n    1.0,\n    1e400,\n    -0,\n    {}\n  ],\n  "1": "a, \\"b\\": [\\\\"\n}');
-  for (const [value, name] of [["{1}", "Text"], ["[".repeat(9999) + "]".repeat(9999), "Text"], ["a\r\n", "Text, lines end with CRLF"],
+  for (const [value, name] of [["{1}", "Text"], ["[".repeat(9999) + "]".repeat(9999), "Text"], ["a\r\n", "Text, CRLF line endings"],
     ["\xff", "Binary"], ["k8s\0\n\x15\n\x07apps/v1\x12\nDeployment", "Kubernetes Deployment, apps/v1, as protobuf"],
     ["k8s\0\n\x15\n\x07apps/v1\x12\nDeploy", "Binary"], [`k8s\0\n${"\xff".repeat(999)}\x01`, "Binary"], ["k8s\0", "Binary"],
     ["k8s:enc:aescbc:v1:key:\xff", "Encrypted by Kubernetes (aescbc)"]]) {

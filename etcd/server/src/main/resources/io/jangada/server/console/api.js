@@ -44,7 +44,7 @@ export function reason(error) {
  */
 async function within(millis, work) {
   const limit = new AbortController();
-  const timer = setTimeout(() => limit.abort(new Error(`the member did not answer within ${millis / 1000} s`)), millis);
+  const timer = setTimeout(() => limit.abort(new Error(`the member did not respond within ${millis / 1000} s`)), millis);
   try {
     return await work(limit.signal);
   } catch (error) {
@@ -151,7 +151,7 @@ export async function stream(method, requests, each, signal) {
     for (const line of lines.filter(text => text)) {
       const message = JSON.parse(line);
       if (message.error) {
-        throw new Refused(message.error.message ?? "the stream ended", message.error.http_code);
+        throw new Refused(message.error.message ?? "the stream was closed", message.error.http_code);
       }
       each(message.result);
     }

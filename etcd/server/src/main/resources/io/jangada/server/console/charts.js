@@ -1,16 +1,18 @@
 // Charts of the last ten minutes that the page was open. The member keeps nothing for them.
 import {fill, h, say} from "./dom.js";
 import {flows, joined, perSecond, quantile, size, time} from "./figures.js";
+import {absence} from "./members.js";
 
+/** @import {Seen} from "./members.js" */
 /** @import {Cluster} from "./types.js" */
 
 /**
- * The cluster between two answers; `at` is in seconds, and the maps are by the names of the members.
+ * The cluster between two answers; `at` is in seconds, and the maps are by member ID.
  * @typedef {{at: number, writes: number, reads: number, half: number | null, most: number | null,
  *   forces: Map<string, number | null>, memory: Map<string, number>}} Sample
  */
-/** @typedef {[name: string, find: (sample: Sample) => number | null | undefined]} Line */
-/** @typedef {{title: string, format: (value: number) => string, lines: (members: string[]) => Line[]}} Chart */
+/** @typedef {[name: string, find: (sample: Sample) => number | null | undefined, member?: Seen]} Line */
+/** @typedef {{title: string, format: (value: number) => string, lines: (members: Seen[]) => Line[]}} Chart */
 /** @typedef {Chart & {figure: HTMLElement, names: string, values: HTMLElement[], box?: HTMLElement, plot?: uPlot}} Drawn */
 
 const samplesMax = 600;
@@ -26,9 +28,9 @@ const dashes = [[], [6, 4], [2, 3], [10, 3, 2, 3], [1, 5]];
  * @param {Cluster} cluster
  */
 export function record(before, cluster) {
-  const rows = cluster.members.flatMap(({id, name, figures}) => {
+  const rows = cluster.members.flatMap(({id, figures}) => {
     const old = before?.members.find(one => one.id === id)?.figures;
-    return old && figures && old.millis < figures.millis ? [{name: name || id, ...flows(old, figures)}] : [];
+    return old && figures && old.millis < figures.millis ? [{id, ...flows(old, figures)}] : [];
   });
   if (rows.length > 0) {
     const requests = joined(rows.map(row => row.written));
@@ -37,8 +39,8 @@ export function record(before, cluster) {
       writes: rows.reduce((sum, row) => sum + row.writeRate, 0),
       reads: rows.reduce((sum, row) => sum + row.readRate, 0),
       half: quantile(requests, 0.5), most: quantile(requests, 0.99),
-      forces: new Map(rows.map(row => [row.name, quantile(row.forces, 0.99)])),
-      memory: new Map(rows.map(row => [row.name, row.now.heapBytes])),
+      forces: new Map(rows.map(row => [row.id, quantile(row.forces, 0.99)])),
+      memory: new Map(rows.map(row => [row.id, row.now.heapBytes])),
     });
     if (samples.length > samplesMax) {
       samples.shift();
@@ -48,11 +50,19 @@ export function record(before, cluster) {
 
 /** @type {Chart[]} */
 const charts = [
-  {title: "Requests", format: perSecond, lines: () => [["writes", one => one.writes], ["reads", one => one.reads]]},
-  {title: "Time of a write", format: time, lines: () => [["half of them", one => one.half], ["99 %", one => one.most]]},
-  {title: "Time for an fsync of the log, 99 %", format: time, lines: members => members.map(name => [name, one => one.forces.get(name)])},
-  {title: "Memory of the heap", format: size, lines: members => members.map(name => [name, one => one.memory.get(name)])},
+  {title: "Throughput", format: perSecond, lines: () => [["writes", one => one.writes], ["reads", one => one.reads]]},
+  {title: "Write latency", format: time, lines: () => [["p50", one => one.half], ["p99", one => one.most]]},
+  {title: "WAL fsync latency, p99", format: time, lines: members => members.map(member => [member.name, one => one.forces.get(member.id), member])},
+  {title: "Heap usage", format: size, lines: members => members.map(member => [member.name, one => one.memory.get(member.id), member])},
 ];
+
+/**
+ * The values of a line. uPlot leaves a gap at null, where the member did not respond, and draws across undefined, where it was idle.
+ * @param {Line} line
+ */
+function points([, find, member]) {
+  return samples.map(sample => member && !sample.memory.has(member.id) ? null : find(sample) ?? undefined);
+}
 
 /**
  * A piece of a line, for the legend.
@@ -91,6 +101,8 @@ const colour = (/** @type {number} */ place) => style(place === 0 ? "ink-accent"
 export function chartGrid() {
   /** @type {Drawn[]} */
   const drawn = charts.map(chart => ({...chart, figure: h("figure", {class: "panel chart"}), names: "", values: []}));
+  /** @type {Seen[]} */
+  let members = [];
   const sizes = new ResizeObserver(entries => entries.forEach(entry => {
     drawn.find(one => one.box === entry.target)?.plot?.setSize({width: entry.contentRect.width, height: 170});
   }));
@@ -99,7 +111,7 @@ export function chartGrid() {
     for (const one of drawn) {
       one.names = "";
     }
-    update();
+    update(members);
   };
   scheme.addEventListener("change", forget);
 
@@ -121,17 +133,18 @@ export function chartGrid() {
       scales: {y: {range: (plot, low, high) => [0, high > 0 ? high * 1.15 : 1]}},
       axes: [{...axis, space: 80, values: (plot, ticks) => ticks.map(tick => clock.format(tick * 1000))},
         {...axis, size: 64, ...(one.format === size ? {incrs: powers} : {}), values: (plot, ticks) => ticks.map(tick => tick === 0 ? "0" : one.format(tick))}],
-      series: [{}, ...lines.map((line, place) => ({stroke: colour(place), width: 2, dash: dashes[place % 5], spanGaps: true, points: {show: false}}))],
+      series: [{}, ...lines.map((line, place) => ({stroke: colour(place), width: 2, dash: dashes[place % 5], points: {show: false}}))],
     }, [[], ...lines.map(() => [])], one.box);
     sizes.observe(one.box);
   }
 
-  function update() {
+  /** @param {Seen[]} current all members, including those that are down */
+  function update(current) {
+    members = current;
     const last = samples.at(-1);
     if (!window.uPlot || !last) {
       return;
     }
-    const members = [...last.memory.keys()];
     for (const one of drawn) {
       const lines = one.lines(members);
       const names = lines.map(line => line[0]).join("\n");
@@ -139,11 +152,12 @@ export function chartGrid() {
         one.names = names;
         begin(one, lines, window.uPlot);
       }
-      lines.forEach(([, find], place) => {
+      lines.forEach(([, find, member], place) => {
         const value = find(last) ?? null;
-        say(one.values[place], value === null ? "–" : one.format(value));
+        one.values[place].classList.toggle("problem", member?.answers === false);
+        say(one.values[place], member && !member.answers ? absence(member) : value === null ? "–" : one.format(value));
       });
-      one.plot?.setData([samples.map(sample => sample.at), ...lines.map(([, find]) => samples.map(sample => find(sample) ?? null))]);
+      one.plot?.setData([samples.map(sample => sample.at), ...lines.map(points)]);
     }
   }
 

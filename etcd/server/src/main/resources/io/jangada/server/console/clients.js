@@ -33,7 +33,7 @@ export function clientsView() {
   const sentence = h("p", {class: "lead"});
   const findings = findingList();
   // Only the rows change, so that the table keeps the focus and its scroll position.
-  const list = table("The heaviest clients", heads, []);
+  const list = table("Top clients", heads, []);
   const rows = /** @type {Element} */ (list.querySelector("tbody"));
   let order = orders[0], isAsking = false, isDenied = false;
   const buttons = orders.map(name => h("button", {type: "button", "aria-pressed": String(name === order), onclick: () => sortBy(name)}, name));
@@ -60,7 +60,7 @@ export function clientsView() {
       panel.hidden = false;
     } catch (error) {
       isDenied = error instanceof Refused && error.code === 403;
-      say(sentence, isDenied ? "Only users with the role root see the clients." : `The member did not list its clients: ${reason(error)}.`);
+      say(sentence, isDenied ? "You need the root role to list the clients." : `Could not list the clients: ${reason(error)}.`);
       fill(rows);
       panel.hidden = true;
     } finally {

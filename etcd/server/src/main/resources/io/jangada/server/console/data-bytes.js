@@ -88,7 +88,7 @@ export const oneLine = bytes => escaped(bytes).replace(/[\t\n]/g, escapes);
 export const unescaped = text => utf8(text).replace(/\\x([0-9a-fA-F]{2})/g, (ignored, hex) => String.fromCharCode(parseInt(hex, 16)));
 
 /** @type {Notation} */
-export const withEscapes = {name: "Bytes, written as \\xNN where they are no text", write: escaped, read: unescaped};
+export const withEscapes = {name: "Binary, with non-text bytes as \\xNN", write: escaped, read: unescaped};
 
 /**
  * The notation that shows `bytes` as plain text; null if there is none. A text field turns each CR and CRLF into a line feed. So the
@@ -101,7 +101,7 @@ export function plainNotation(bytes) {
   const ending = bytes.includes("\r\n") ? "\r\n" : "\n";
   /** @type {Notation} */
   const plain = {
-    name: `Text${mark && ", with a byte order mark"}${ending === "\n" ? "" : ", lines end with CRLF"}`,
+    name: `Text${mark && ", with a byte order mark"}${ending === "\n" ? "" : ", CRLF line endings"}`,
     write: all => (textOf(all.slice(mark.length)) ?? "").replaceAll(ending, "\n"),
     read: text => mark + utf8(text.replaceAll("\n", ending)),
   };

@@ -39,7 +39,7 @@ function valueField(value) {
 function outcomeOf(writing) {
   return writing.catch(error => {
     throw error instanceof Refused && error.code < 500 ? error
-      : new Error(`The change may or may not have happened: ${reason(error)}. It is safe to try again.`);
+      : new Error(`The change may or may not have happened: ${reason(error)}. It is safe to retry.`);
   });
 }
 
@@ -74,7 +74,7 @@ export function editor(key, seen, show) {
     const target = key(), bytes = value.bytes();
     const {isDone, now} = await outcomeOf(write(target, bytes, expected));
     if (isDone || (seen && now?.value === bytes)) {
-      show(target, now, isDone ? `Saved at revision ${now?.revision}.` : "The key has this value already.");
+      show(target, now, isDone ? `Saved at revision ${now?.revision}.` : "The key already has this value.");
     } else {
       refuse("Nothing was saved.", now);
     }
@@ -87,7 +87,7 @@ export function editor(key, seen, show) {
       if (now) {
         refuse("Nothing was deleted.", now);
       } else {
-        show(stored.key, null, "The key is deleted.");
+        show(stored.key, null, "The key was deleted.");
       }
     }
   }
@@ -97,15 +97,15 @@ export function editor(key, seen, show) {
    * @param {KeyValue | null} now
    */
   function refuse(result, now) {
-    say(problem, `${result} ${!seen ? "This key exists already." : now ? `Another client changed the key at revision ${now.revision}.`
-      : "Another client deleted the key, or its lease ended."}`);
+    say(problem, `${result} ${!seen ? "This key already exists." : now ? `Another client changed the key at revision ${now.revision}.`
+      : "Another client deleted the key, or its lease expired."}`);
     const question = now ? `Replace the value of revision ${now.revision} with yours?`
       : `Create the key again${seen?.lease === "0" ? "" : ", without a lease"}?`;
     fill(conflict, now && [h("h3", null, "The stored value"), valueView(now.value)],
-      now && isChanged() && [h("h3", null, "From the stored value to yours"), differenceView(now.value, value.bytes())],
+      now && isChanged() && [h("h3", null, "Your changes to the stored value"), differenceView(now.value, value.bytes())],
       h("div", {class: "buttons"},
         seen && isChanged() && button(now ? "Replace it with mine" : "Create it again", () => confirm(question) && locked(() => save(now))),
-        now && button("Open the stored version", () => (!isChanged() || confirm("Discard your text?")) && show(now.key, now, ""))));
+        now && button("Open the stored version", () => (!isChanged() || confirm("Discard your changes?")) && show(now.key, now, ""))));
   }
 
   fill(controls, value.element, h("div", {class: "buttons"}, h("button", {class: "main"}, seen ? "Save" : "Create"),

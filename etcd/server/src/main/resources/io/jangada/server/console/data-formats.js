@@ -35,7 +35,7 @@ export function formatOf(value) {
     return {name: "JSON", text: visible(json), isJson: true};
   }
   const plain = plainNotation(value);
-  return {name: plain?.name ?? "Text, with hidden characters as \\xNN", text: plain?.write(value) ?? visible(text), isJson: false};
+  return {name: plain?.name ?? "Text, with non-printable characters as \\xNN", text: plain?.write(value) ?? visible(text), isJson: false};
 }
 
 /**

@@ -34,7 +34,7 @@ export function keyPanel(rights, changed) {
   /** @type {Editor | null} */
   let editing = null;
   const isChanged = () => editing?.isChanged() ?? false;
-  const mayLeave = () => !isChanged() || confirm("Discard the text that you have not saved?");
+  const mayLeave = () => !isChanged() || confirm("Discard your unsaved changes?");
 
   /**
    * @param {Child} title
@@ -82,10 +82,10 @@ export function keyPanel(rights, changed) {
       fill(form, (stored?.value.length ?? 0) <= editedAtOnceBytesMax ? edit(() => key, stored)
         : h("div", {class: "buttons"}, button("Edit this large value", () => fill(form, edit(() => key, stored)))));
     } else if (rights.edits) {
-      fill(form, h("p", {class: "quiet"}, "Your roles do not let you change this key."));
+      fill(form, h("p", {class: "quiet"}, "You do not have write permission for this key."));
     }
     present(keyText(key), news && h("p", {class: "news", role: "status"}, news),
-      stored ? [facts([["Changed at revision", stored.revision], ["Created at revision", stored.created], ["Version", stored.version],
+      stored ? [facts([["Modified at revision", stored.revision], ["Created at revision", stored.created], ["Version", stored.version],
         stored.lease !== "0" && ["Lease", leaseName(stored.lease)]]), valueView(stored.value)] : !news && h("p", null, "This key does not exist."),
       h("div", {class: "buttons"}, button("History", () => fill(past, historyView(key, stored))), stored && button("Download", () => download(stored))),
       past, form);

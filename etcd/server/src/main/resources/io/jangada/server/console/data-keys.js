@@ -26,7 +26,7 @@ export function keysPart(rights) {
     shownPrefix = unescaped(prefix.value);
     const ranges = within(rights.readable, prefixed(shownPrefix));
     if (ranges.length === 0) {
-      fill(list, h("p", null, shownPrefix ? "Your roles let you read no key that begins like this." : "Your roles let you read no keys."));
+      fill(list, h("p", null, shownPrefix ? "You do not have read permission for this prefix." : "You do not have read permission for any key."));
     } else if (wanted.value) {
       const started = search(ranges, {wanted: unescaped(wanted.value), content: inValues.checked ? "values" : "keys"}, key.open);
       stopSearch = started.stop;
@@ -41,7 +41,7 @@ export function keysPart(rights) {
   const query = h("form", {class: "row", role: "search", onsubmit: event => {
     event.preventDefault();
     load();
-  }}, field("Keys that begin with", prefix), field("Keys that contain", wanted), h("label", {class: "check"}, inValues, "Search values too"),
+  }}, field("Key prefix", prefix), field("Search text", wanted), h("label", {class: "check"}, inValues, "Search values too"),
   h("button", {class: "main"}, "Show"), button("Watch", () => live.start(unescaped(prefix.value))),
   rights.writable.length > 0 && button("New key", () => key.create(prefix.value)));
 

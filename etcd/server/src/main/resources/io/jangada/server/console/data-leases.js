@@ -30,10 +30,10 @@ export function leasesPart({edits}) {
     fill(list);
     const answer = await callWithin("lease/leases", {}, answerBytesMax).catch(error => {
       throw error instanceof Refused && error.code === 403
-        ? new Error("Some leases have keys that you may not read, so you may not list them. Look a lease up by its ID.") : error;
+        ? new Error("Listing leases requires read permission for all of their keys. Look up a lease by its ID.") : error;
     });
     if (!answer) {
-      throw new Error("There are too many leases to list. Look a lease up by its ID.");
+      throw new Error("There are too many leases to list. Look up a lease by its ID.");
     }
     /** @type {string[]} */
     const all = (answer.leases ?? []).map((/** @type {{ID: string}} */ one) => one.ID);
@@ -54,7 +54,7 @@ export function leasesPart({edits}) {
     const {TTL = "0", grantedTTL} = await call("lease/timetolive", {ID});
     const name = h("span", {class: "key"}, leaseName(ID));
     if (!grantedTTL) {
-      return [name, "ended, or never granted", "", ...edits ? [""] : []];
+      return [name, "expired, revoked or never granted", "", ...edits ? [""] : []];
     }
     const keys = h("div", null, button("Show keys", () => attempt(problem, async () => {
       const all = await keysOf(ID);
@@ -74,7 +74,7 @@ export function leasesPart({edits}) {
     }
   }
 
-  const lookUp = form("Look up", () => show("Lease", [String(BigInt.asIntN(64, BigInt(`0x${wanted.value}`)))]), field("ID of a lease, in hex", wanted));
+  const lookUp = form("Look up", () => show("Lease", [String(BigInt.asIntN(64, BigInt(`0x${wanted.value}`)))]), field("Lease ID (hex)", wanted));
   lookUp.lastChild?.before(button("List all", () => attempt(problem, load)));
   return {element: h("div", null, lookUp, h("section", {class: "panel"}, problem, list)), load: () => attempt(problem, load)};
 }

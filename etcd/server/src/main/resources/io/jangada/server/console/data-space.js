@@ -31,7 +31,7 @@ const sizeRows = (name, bytes) => bytes ? [[name, sizeOf(bytes), ...heads.slice(
 /** @param {Rights} rights */
 export function spacePart({isRoot}) {
   if (!isRoot) {
-    return {element: h("p", null, "Only users with the role root see what fills the quota."), load() {}};
+    return {element: h("p", null, "You need the root role to see quota usage."), load() {}};
   }
   const content = h("div"), progress = h("p"), problem = alertLine();
 

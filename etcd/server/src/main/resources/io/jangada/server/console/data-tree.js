@@ -119,7 +119,7 @@ export function tree(readable, open) {
       const total = await count(within(readable, prefixed(prefix)));
       const rows = await level(prefix, {depth: 0, signal, budget: {bytes: stepBytesMax}});
       signal.throwIfAborted();
-      fill(element, total === 0 ? h("p", null, prefix ? "No key begins like this." : "There are no keys.") : [
+      fill(element, total === 0 ? h("p", null, prefix ? "No key has this prefix." : "There are no keys.") : [
         h("div", {class: "node heads"}, h("span", null, counted(total, "key")), h("span", {class: "count"}, "Keys"), h("span", {class: "size"}, "Size")),
         rows]);
     },

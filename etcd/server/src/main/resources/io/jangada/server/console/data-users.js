@@ -16,7 +16,7 @@ function permissionItem(permission) {
   const {from, to} = fromJson(permission);
   return h("li", null, `${verbs[permission.permType ?? "READ"] ?? "not use"} `, from === allKeys.from && to === noEnd ? "all keys"
     : to === onlyKey(from).to ? keyText(from)
-      : to === prefixed(from).to ? ["keys that begin with ", keyText(from)]
+      : to === prefixed(from).to ? ["keys with the prefix ", keyText(from)]
         : ["keys from ", keyText(from), to === noEnd ? " on" : [" up to ", keyText(to)]]);
 }
 
@@ -33,8 +33,8 @@ export function usersPart(rights) {
     const roles = rights.isRoot ? (await call("auth/role/list")).roles ?? [] : rights.roles;
     const userRows = await Promise.all(users.slice(0, shown).map(userRow)), roleRows = await Promise.all(roles.slice(0, shown).map(roleRow));
     const change = edits ? ["Change"] : [];
-    fill(list, h("p", null, !enabled ? "Users are not in force: everybody may do everything."
-      : rights.isRoot ? "Requests need a user." : "Only root sees other users and their roles."),
+    fill(list, h("p", null, !enabled ? "Authentication is disabled: every client has full access."
+      : rights.isRoot ? "Authentication and RBAC are enabled." : "You need the root role to see other users."),
     users.length > 0 && table("Users", ["User", "Roles", ...change], userRows),
     roles.length > 0 && table("Roles", ["Role", "May", ...change], roleRows),
     Math.max(users.length, roles.length) > shown && button("More", () => {
@@ -53,7 +53,7 @@ export function usersPart(rights) {
   async function roleRow(role) {
     const all = role === "root" ? null : await permissionsOf(role);
     return [visible(role), !all ? "everything" : all.length > 0 ? h("ul", null, all.map(permissionItem)) : "nothing",
-      ...deletion(`Delete the role ${visible(role)}? All its users lose it.`, "auth/role/delete", {role})];
+      ...deletion(`Delete the role ${visible(role)}? This revokes it from all users.`, "auth/role/delete", {role})];
   }
 
   /**
@@ -79,16 +79,16 @@ export function usersPart(rights) {
   function grantForm() {
     const role = input({required: true}), prefix = input({class: "key"});
     const type = h("select", null, Object.entries(verbs).map(([value, text]) => h("option", {value}, text)));
-    return form("Allow keys", async () => {
+    return form("Grant permission", async () => {
       const name = role.value, start = unescaped(prefix.value), range = toJson(prefixed(start));
       // A role has one permission for a range, so a new one replaces the old one.
       const old = (await permissionsOf(name)).find(one => one.key === range.key && one.range_end === range.range_end);
-      const keys = start ? `the keys that begin with ${keyName(start)}` : "all keys", verb = type.selectedOptions[0].text;
+      const keys = start ? `the keys with the prefix ${keyName(start)}` : "all keys", verb = type.selectedOptions[0].text;
       if (old ? confirm(`The role ${name} may ${verbs[old.permType ?? "READ"] ?? "not use"} ${keys}. Replace that with "${verb}"?`)
         : start || confirm(`Let the role ${name} ${verb} all keys?`)) {
         await change("auth/role/grant", {name, perm: {permType: type.value, ...range}}, role, prefix);
       }
-    }, field("Role", role), field("Keys that begin with", prefix), field("To", type));
+    }, field("Role", role), field("Key prefix", prefix), field("To", type));
   }
 
   function forms() {
@@ -98,7 +98,7 @@ export function usersPart(rights) {
       form("Add a user", () => change("auth/user/add", {name: newUser.value, password: password.value}, newUser, password),
         field("Name", newUser), field("Password", password)),
       form("Add a role", () => change("auth/role/add", {name: newRole.value}, newRole), field("Name", newRole)),
-      form("Give a role", () => change("auth/user/grant", {user: user.value, role: role.value}, user, role), field("User", user), field("Role", role)),
+      form("Grant a role", () => change("auth/user/grant", {user: user.value, role: role.value}, user, role), field("User", user), field("Role", role)),
       grantForm()];
   }
 

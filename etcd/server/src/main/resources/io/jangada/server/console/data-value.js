@@ -48,7 +48,7 @@ export function differenceView(before, after) {
   return h("div", null,
     h("p", {class: "quiet"}, `${total("-")} removed, ${total("+")} added.`,
       before.endsWith("\n") !== after.endsWith("\n") && ` Only the ${after.endsWith("\n") ? "new" : "old"} value ends with a line feed.`,
-      !isShortest && " The values differ too much to find all lines that they share.",
+      !isShortest && " The values differ too much for a minimal diff.",
       shown.length > diffRowsMax && " Only the first changes are shown."),
     h("pre", {class: "diff", tabindex: "0"}, shown.slice(0, diffRowsMax)));
 }

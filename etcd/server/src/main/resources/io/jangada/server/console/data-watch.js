@@ -43,7 +43,7 @@ export function watchPanel(readable, open) {
     /** @param {Message} message */
     function take({events: all = [], ...message}) {
       if (message.canceled) {
-        throw new Refused(message.cancel_reason ?? "The member has ended the watch.", 400);
+        throw new Refused(message.cancel_reason ?? "The member closed the watch.", 400);
       }
       seen += all.length;
       created += message.created ? 1 : 0;
@@ -61,15 +61,15 @@ export function watchPanel(readable, open) {
     element.hidden = false;
     attempt(problem, async () => {
       if (ranges.length === 0) {
-        throw new Error("Your roles let you read no such key.");
+        throw new Error("You do not have read permission for this prefix.");
       }
       try {
         await stream("watch", ranges.map(range => ({create_request: toJson(range)})), take, signal);
-        throw new Error("The member has ended the watch.");
+        throw new Error("The member closed the watch.");
       } finally {
         if (!signal.aborted) {
           watching.stop();
-          say(status, `The watch has ended after ${counted(seen, "change")}.`);
+          say(status, `The watch stopped after ${counted(seen, "change")}.`);
         }
       }
     });

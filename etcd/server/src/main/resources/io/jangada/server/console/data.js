@@ -1,4 +1,4 @@
-// The third view: keys, their space, leases, users and roles, by the JSON API. It edits only where the member's flag allows that.
+// The data view: keys, their space, leases, users and roles, by the JSON API. It edits only where the member's flag allows that.
 import {askForLogin, isLoggedIn} from "./api.js";
 import {visible} from "./data-bytes.js";
 import {alertLine, attempt, button, latest} from "./data-controls.js";
@@ -27,8 +27,8 @@ addEventListener("beforeunload", event => {
 /** @param {Rights} rights */
 function whoAsks({user, roles, isRoot}) {
   const byCertificate = !isLoggedIn();
-  return user !== "" && h("p", {class: "who"}, "You are ", h("strong", null, visible(user)), byCertificate ? ", by your certificate. " : ". ",
-    !isRoot && (roles.length > 0 ? "The keys, counts and sizes are those that your roles let you read. " : "This name has no roles. "),
+  return user !== "" && h("p", {class: "who"}, "You are ", h("strong", null, visible(user)), byCertificate ? ", authenticated by your client certificate. " : ". ",
+    !isRoot && (roles.length > 0 ? "Lists, counts and sizes include only the keys that you can read. " : "This user has no roles. "),
     byCertificate && button("Log in with a password", askForLogin, {class: "link"}));
 }
 
@@ -77,7 +77,7 @@ export function dataView({about}) {
 
   return {
     element: h("div", {class: "data"}, h("h1", null, "Data"),
-      h("p", {class: "lead"}, edits ? "You may change what your user may change." : "This console only reads."), problem, content),
+      h("p", {class: "lead"}, edits ? "Editing is enabled, subject to your permissions." : "This console is read-only."), problem, content),
     start,
     stop() {
       starting.stop();

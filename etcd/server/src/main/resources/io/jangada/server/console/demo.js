@@ -1,5 +1,6 @@
 // The buttons of `jangada demo`. The demo's process serves their routes; no member has them.
-import {fill, h, say} from "./dom.js";
+import {h, say} from "./dom.js";
+import {menu} from "./menu.js";
 
 /** @typedef {{name: string, state: string, actions: string[]}} DemoMember */
 /** @typedef {{members: DemoMember[], shown: string, trickle: "on" | "off" | "failing"}} DemoState */
@@ -8,12 +9,12 @@ const REQUEST_MILLIS_MAX = 10_000;
 
 /** The label and the explanation of each action, by its name in the routes. @type {Record<string, [string, string]>} */
 const actions = {
-  "kill": ["Kill", "Ends the process with SIGKILL."],
-  "freeze": ["Freeze", "Stops the process with SIGSTOP."],
-  "thaw": ["Thaw", "Lets the process go on."],
-  "cut-off": ["Cut off", "Drops all traffic between this member and the others."],
-  "reconnect": ["Reconnect", "Lets the traffic pass again."],
-  "restart": ["Restart", "Kills the process if it runs, and starts it with the same data."],
+  "kill": ["Kill", "Kills the process with SIGKILL."],
+  "freeze": ["Freeze", "Suspends the process with SIGSTOP."],
+  "thaw": ["Resume", "Resumes the process with SIGCONT."],
+  "cut-off": ["Partition", "Drops all traffic to and from its peers."],
+  "reconnect": ["Reconnect", "Heals the network partition."],
+  "restart": ["Restart", "Kills and restarts it with the same data."],
 };
 /** The actions of each button. It shows the one that is possible, or else the first. */
 const buttonActions = [["kill"], ["freeze", "thaw"], ["cut-off", "reconnect"], ["restart"]];
@@ -25,7 +26,7 @@ const buttonActions = [["kill"], ["freeze", "thaw"], ["cut-off", "reconnect"], [
  */
 async function request(method, path) {
   const response = await fetch(path, {method, cache: "no-store", signal: AbortSignal.timeout(REQUEST_MILLIS_MAX)})
-    .catch(() => Promise.reject(new Error("The demo does not answer.")));
+    .catch(() => Promise.reject(new Error("The demo is not responding.")));
   const answer = await response.json();
   if (!response.ok) {
     throw new Error(answer.message);
@@ -41,38 +42,39 @@ async function request(method, path) {
 function memberControls(name, post) {
   const state = h("span", {class: "demo-state", role: "status"});
   const buttons = buttonActions.map(own => {
-    const button = h("button", {type: "button"});
+    const label = h("span"), explanation = h("small");
+    const button = h("button", {type: "button"}, label, explanation);
     button.addEventListener("click", () => post(`/demo/members/${name}/${button.value}`));
-    return {own, button};
+    return {own, button, label, explanation};
   });
-  const element = h("div", {class: "demo-member", role: "group", "aria-label": `Member ${name}`},
-    h("p", null, h("strong", null, name), " ", state), h("div", null, buttons.map(one => one.button)));
+  const faults = menu("Faults", 320, buttons.map(one => one.button));
+  faults.opener.setAttribute("aria-label", `Faults for ${name}`);
+  const element = h("div", {class: "demo-member", hidden: true}, h("strong", null, name), faults.element, state);
   return {
     element,
     /** @param {DemoMember} member */
     show(member) {
-      say(state, member.state);
+      say(state, member.state === "cut off" ? "partitioned" : member.state);
+      element.hidden = false;
       element.dataset.state = member.state;
-      for (const {own, button} of buttons) {
+      for (const {own, button, label, explanation} of buttons) {
         const possible = own.find(action => member.actions.includes(action));
         button.value = possible ?? own[0];
         button.disabled = !possible;
-        const [label, explanation] = actions[button.value];
-        say(button, label);
-        button.title = explanation;
-        button.setAttribute("aria-label", `${label} ${name}`);
+        const [verb, effect] = actions[button.value];
+        say(label, verb);
+        say(explanation, effect);
+        button.setAttribute("aria-label", `${verb} ${name}`);
       }
     },
   };
 }
 
-/**
- * The demo's buttons. The caller calls `update` once a second, even while no member answers.
- * @param {{sendPut: () => unknown}} flow `sendPut` sends a traced put, and follows it
- */
-export function demoControls({sendPut}) {
+/** The demo's buttons. The caller calls `update` once a second, even while no member responds. */
+export function demoControls() {
   /** @type {Map<string, ReturnType<typeof memberControls>>} */
   const members = new Map();
+  /** Holds the buttons of members that have no card: a page that loads while all members are down must still restart them. */
   const list = h("div", {class: "demo-members"});
   const trickle = h("input", {type: "checkbox", role: "switch"});
   trickle.addEventListener("change", () => post(`/demo/trickle/${trickle.checked ? "on" : "off"}`));
@@ -81,17 +83,23 @@ export function demoControls({sendPut}) {
   let queue = Promise.resolve();
   let waitingCount = 0, isStopped = false, refusal = "";
 
+  /** @param {string} name */
+  function controlsOf(name) {
+    const controls = members.get(name) ?? memberControls(name, post);
+    if (!members.has(name)) {
+      members.set(name, controls);
+      list.append(controls.element);
+    }
+    return controls;
+  }
+
   /** @param {DemoState} state */
   function show(state) {
-    if (members.size === 0) {
-      state.members.forEach(({name}) => members.set(name, memberControls(name, post)));
-      fill(list, [...members.values()].map(member => member.element));
-    }
-    state.members.forEach(member => members.get(member.name)?.show(member));
+    state.members.forEach(member => controlsOf(member.name).show(member));
     if (waitingCount === 1) { // Otherwise the user may just have turned the switch.
       trickle.checked = state.trickle !== "off";
     }
-    say(note, refusal || (state.trickle === "failing" ? "The steady puts fail." : ""));
+    say(note, refusal || (state.trickle === "failing" ? "The background writes are failing." : ""));
   }
 
   /**
@@ -120,11 +128,9 @@ export function demoControls({sendPut}) {
 
   update();
   return {
-    element: h("section", {class: "demo", "aria-label": "Demo"},
-      h("div", {class: "demo-puts"},
-        h("button", {type: "button", class: "main", onclick: () => sendPut()}, "Send a put"),
-        h("label", null, trickle, "Steady puts")),
-      list, note),
+    element: h("div", {class: "demo"}, list, note),
+    load: h("label", {class: "demo-load"}, trickle, "Background writes"),
+    of: (/** @type {string} */ name) => controlsOf(name).element,
     update,
     stop() {
       isStopped = true;

@@ -107,6 +107,15 @@ export function age(millis) {
 }
 
 /**
+ * A time in the browser's time zone, with its date unless that is today.
+ * @param {number} epochMillis
+ */
+export function timeOfDay(epochMillis) {
+  const date = new Date(epochMillis), isToday = date.toDateString() === new Date().toDateString();
+  return date.toLocaleString("en", {dateStyle: isToday ? undefined : "medium", timeStyle: "medium", hourCycle: "h23"});
+}
+
+/**
  * The role of a member, in words.
  * @param {{role: string}} figures
  */

@@ -53,14 +53,14 @@ export function leaderOf(cluster) {
 export function sentenceOf(cluster) {
   const answering = cluster.members.filter(one => one.figures);
   const all = cluster.members.length;
-  const who = answering.length < all ? `${answering.length} of ${all} members ${answering.length === 1 ? "answers" : "answer"}`
-    : all === 1 ? "The only member answers" : `All ${all} members answer`;
+  const who = answering.length < all ? `${answering.length} of ${all} members ${answering.length === 1 ? "is" : "are"} reachable`
+    : all === 1 ? "The only member is reachable" : `All ${all} members are reachable`;
   const leader = leaderOf(cluster);
   const followed = cluster.members.find(one => one.id === answering.find(member => member.self)?.figures?.leader);
   const voters = (/** @type {Member[]} */ members) => members.filter(one => !one.learner).length;
-  const leads = leader ? `${leader.name || leader.id} leads`
-    : followed ? `the leader ${followed.name || followed.id} does not answer`
-    : voters(answering) * 2 <= voters(cluster.members) ? "that is no majority, and no leader is known" : "no leader is known";
+  const leads = leader ? `${leader.name || leader.id} is the leader`
+    : followed ? `the leader ${followed.name || followed.id} is not responding`
+    : voters(answering) * 2 <= voters(cluster.members) ? "that is not a quorum, and no leader is known" : "no leader is known";
   const found = tally(allFindings(cluster));
   const verdict = found ? ` The members report ${found}.`
     : leader && cluster.members.every(one => one.figures?.health) ? " All checks pass." : "";
@@ -92,7 +92,7 @@ export function findingList() {
  */
 export function healthOf({health}) {
   if (!health) {
-    return "not told by this release";
+    return "not reported by this release";
   }
   return health.length === 0 ? "all checks pass"
     : h("span", {"data-level": health.some(one => one.level === "problem") ? "problem" : "warning"},
@@ -114,7 +114,7 @@ export function certificatesOf({certificates = []}) {
   return certificates.length === 0 ? null : h("ul", {class: "certificates"}, certificates.map(one => {
     const days = Math.floor((Date.parse(one.notAfter) - Date.now()) / dayMillis);
     const left = days < 0 ? "expired" : days === 0 ? "less than a day left" : `${counted(days, "day")} left`;
-    return h("li", {title: `${one.subject}, until ${one.notAfter}`},
-      `${one.authority ? "authority" : "certificate"} for ${one.side}: ${left}`);
+    return h("li", {title: `${one.subject}, expires ${one.notAfter}`},
+      `${one.authority ? "CA" : "certificate"} for ${one.side}: ${left}`);
   }));
 }

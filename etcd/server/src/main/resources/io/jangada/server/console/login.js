@@ -22,7 +22,7 @@ export function loginForm(loggedIn) {
   }
 
   return h("form", {class: "login panel", onsubmit: submit}, h("h1", null, "Log in"),
-    h("p", null, "This cluster has users. You see what your roles allow."),
-    h("label", null, "Name", name), h("label", null, "Password", password), problem,
+    h("p", null, "Authentication is enabled. Your roles determine what you can see."),
+    h("label", null, "Username", name), h("label", null, "Password", password), problem,
     h("button", {class: "main"}, "Log in"));
 }

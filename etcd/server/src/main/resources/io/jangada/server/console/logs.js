@@ -1,29 +1,31 @@
-// The logs of all members, side by side on one scale.
-import {fill, h} from "./dom.js";
-import {age, number, role, time} from "./figures.js";
+// The newest entries of a member's log. All members share one scale, so that equal indexes line up.
+import {h} from "./dom.js";
+import {number, quantile, time} from "./figures.js";
 import {healthOf} from "./health.js";
-import {leaderOf, median} from "./members.js";
+import {median} from "./members.js";
 
 /** @import {Seen} from "./members.js" */
 /** @import {Log, Progress} from "./types.js" */
 
 /**
  * Cell 0 begins after the index `before`, and each cell has `entries` entries.
- * @typedef {{before: number, entries: number, cells: number}} Scale
+ * @typedef {{before: number, entries: number}} Scale
  */
 
-const marks = /** @type {const} */ (["snapshot", "applied", "committed", "stable", "last"]);
+const cells = 8;
+/** Successive terms differ in colour. Red and yellow are reserved for failures and the traced entry. */
+const hues = [140, 295, 185, 250];
 
 /**
  * The smallest scale that has each member's applied and last index.
- * @param {Log[]} logs
- * @param {number} cells
+ * @param {Seen[]} members
  * @returns {Scale}
  */
-function scaleOf(logs, cells) {
-  const last = Math.max(...logs.map(log => log.last));
-  const entries = Math.ceil((last - Math.min(...logs.map(log => log.applied)) + 1) / (cells - 1));
-  return {before: Math.max(0, Math.ceil(last / entries) - cells) * entries, entries, cells};
+export function scaleOf(members) {
+  const logs = members.flatMap(member => member.history.at(0)?.inside?.log ?? []);
+  const last = Math.max(0, ...logs.map(log => log.last));
+  const entries = Math.ceil((last - Math.min(last, ...logs.map(log => log.applied)) + 1) / (cells - 1));
+  return {before: Math.max(0, Math.ceil(last / entries) - cells) * entries, entries};
 }
 
 /**
@@ -39,31 +41,19 @@ function cell(log, scale, at) {
   }
   const term = log.terms.findLast(start => start.index <= last)?.term;
   const state = last < log.first ? "compacted" : last > log.stable ? "unstable" : last > log.committed ? "uncommitted" : "committed";
-  const element = h("span", {class: `entry ${state}`, "data-term": term,
-    title: `${first === last ? "entry" : "up to entry"} ${number(last)}${term ? `, term ${term}` : ""}, ${state}`}, term ? term % 1000 : "");
-  element.style.setProperty("--hue", String((term ?? 0) * 67 + 60));
+  const indexes = first === last ? number(last) : `${number(first)}–${number(last)}`;
+  const word = state === "uncommitted" ? "stable" : state === "committed" && last <= log.applied ? "applied" : state;
+  const element = h("span", {class: `entry ${state}`, "data-term": term, title: `index ${indexes}${term ? `, term ${term}` : ""}, ${word}`},
+    h("span", {class: "index"}, indexes), term ? h("span", null, h("span", {class: "unit"}, "term "), term < 1000 ? term : `…${String(term).slice(-3)}`) : null,
+    h("span", {class: "state"}, word));
+  element.style.setProperty("--hue", String(hues[(term ?? 0) % hues.length]));
   return element;
 }
 
-/**
- * A flag for each index that has marks. One before the scale stands at its left end.
- * @param {Log} log
- * @param {Scale} scale
- */
-function flags(log, scale) {
-  return [...new Set(marks.map(mark => log[mark]))].sort((one, other) => one - other).map(index => {
-    const share = Math.ceil((index - scale.before) / scale.entries) / scale.cells;
-    const flag = h("div", {class: share > 0.6 ? "flag ends" : share > 0 ? "flag begins" : "flag"},
-      share > 0 ? "" : "← ", marks.filter(mark => log[mark] === index).join(", "), " ", h("b", null, number(index)));
-    flag.style.setProperty(share > 0.6 ? "margin-right" : "margin-left", `${100 * (share > 0.6 ? 1 - share : Math.max(0, share))}%`);
-    return flag;
-  });
-}
-
 /** @param {Progress} progress */
-function leadersView(progress) {
-  return [h("div", null, "match ", h("b", null, number(progress.match)), ", next ", h("b", null, number(progress.next))),
-    h("div", null, `${progress.state.toLowerCase()}, ${number(progress.inflight)} in flight${progress.paused ? ", paused" : ""}`)];
+function replication({state, match, next, inflight, paused}) {
+  return h("div", {class: "progress", title: "The leader's replication progress for this member"},
+    `${state.toLowerCase()}: match ${number(match)}, next ${number(next)}, ${number(inflight)} in flight${paused ? ", paused" : ""}`);
 }
 
 /**
@@ -71,40 +61,16 @@ function leadersView(progress) {
  * @param {Seen | undefined} leader
  * @param {Scale} scale
  */
-function row(member, leader, scale) {
-  const now = member.history.at(0);
-  const log = now?.inside?.log;
+export function liveLog(member, leader, scale) {
+  const now = member.history.at(0), log = now?.inside?.log;
   const progress = leader === member ? undefined : leader?.history[0].progress?.[member.id];
-  return h("div", {class: member.answers ? "log" : "log old", "data-member": member.name, "data-last": log?.last, "data-applied": log?.applied},
-    h("div", {class: "whose"}, h("strong", null, member.name), " ",
-      member.answers && now
-        ? [h("span", {class: leader === member ? "chip main" : "chip"}, role(now)),
-          h("div", {class: "quiet"}, "fsync ", h("span", {class: "force"}, time(median(member, one => one.times.wal)))),
-          now.health?.length ? h("a", {href: "#cluster"}, healthOf(now)) : null]
-        : h("div", {class: "problem"}, now ? `no answer; ${age(Date.now() - member.at)} old` : "no answer")),
-    h("div", {class: "bar"}, log
-      ? [h("div", {class: "entries"}, Array.from({length: scale.cells}, (ignored, at) => cell(log, scale, at))), flags(log, scale)]
-      : now && `An earlier release: applied ${number(now.applied)}, committed ${number(now.commit)}, last ${number(now.last)}`),
-    h("div", {class: "progress"}, progress && [h("div", {class: "quiet"}, `as ${leader?.name} sees it`), leadersView(progress)]));
-}
-
-export function logs() {
-  const rows = h("div");
-  const legend = h("p", {class: "quiet"});
-  return {
-    element: h("section", {class: "panel logs"}, h("h2", null, "The logs"), rows, legend),
-    /** @param {Seen[]} members */
-    update(members) {
-      const known = members.flatMap(member => member.history.at(0)?.inside?.log ?? []);
-      if (known.length === 0) {
-        return;
-      }
-      const scale = scaleOf(known, rows.clientWidth < 700 ? 12 : 24);
-      const leader = leaderOf(members);
-      fill(rows, members.map(member => row(member, leader, scale)));
-      fill(legend, scale.entries === 1 ? "A cell is one entry, and shows its term. " : `A cell is ${number(scale.entries)} entries, and shows the last one's term. `,
-        "It is hollow until it is committed, dashed until it is stable, and grey once only the snapshot has it. ",
-        "Stripes mark the last known log of a member that does not answer.");
-    },
-  };
+  const marks = {last: log?.last ?? now?.last, committed: log?.committed ?? now?.commit, applied: log?.applied ?? now?.applied};
+  return [
+    h("div", {class: "entries"}, Array.from({length: cells}, (ignored, at) => log ? cell(log, scale, at) : h("span", {class: "entry none"}))),
+    h("div", {class: "marks"}, Object.entries(marks).map(([name, index]) => h("span", null, `${name} `, h("b", null, number(index))))),
+    now && !log && h("div", {class: "quiet"}, "This release does not report its entries."),
+    now && member.answers && h("div", {class: "quiet"}, "fsync ", time(median(member, one => one.times.wal) ?? quantile(now.times.wal, 0.5)),
+      now.health?.length ? [" · ", h("a", {href: "#cluster"}, healthOf(now))] : null),
+    progress && replication(progress),
+  ];
 }

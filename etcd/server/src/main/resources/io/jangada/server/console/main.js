@@ -8,6 +8,9 @@ import {dataView} from "./data.js";
 import {age, role} from "./figures.js";
 import {flowView} from "./flow.js";
 import {loginForm} from "./login.js";
+import {seen} from "./members.js";
+import {overviewView} from "./overview.js";
+import {showQuorum} from "./quorum.js";
 
 /** @import {About, Answers, Cluster, Figures, View} from "./types.js" */
 
@@ -15,7 +18,8 @@ import {loginForm} from "./login.js";
 const oldMillis = 3000;
 
 /** @type {Record<string, [string, (context: {about: About}) => View]>} */
-const views = {flow: ["Flow", flowView], cluster: ["Cluster", clusterView], data: ["Data", dataView], clients: ["Clients", clientsView]};
+const views = {overview: ["Overview", overviewView], flow: ["Flow", flowView],
+  cluster: ["Cluster", clusterView], data: ["Data", dataView], clients: ["Clients", clientsView]};
 const [place, standing, freshness, leave] = ["view", "standing", "age", "leave"].map(id => /** @type {HTMLElement} */ (document.getElementById(id)));
 const warning = h("p", {class: "lead warning"});
 /** @type {About | undefined} */
@@ -24,13 +28,13 @@ let about;
 let answers;
 /** @type {View | undefined} */
 let view;
-let isAsking = false, wantsLogin = false, answeredAt = Date.now(), failure = "";
+let isAsking = false, wantsLogin = false, isQuorumLost = false, answeredAt = Date.now(), failure = "";
 
 function open() {
   if (!about) {
     return;
   }
-  const name = Object.hasOwn(views, location.hash.slice(1)) ? location.hash.slice(1) : "flow";
+  const name = Object.hasOwn(views, location.hash.slice(1)) ? location.hash.slice(1) : "overview";
   const [title, make] = views[name];
   document.title = `${title} – Jangada console`;
   for (const link of document.querySelectorAll("nav a")) {
@@ -76,27 +80,31 @@ function askForLogin() {
 function remember(member, cluster) {
   const last = answers?.member;
   const before = last?.id !== member.id ? undefined : last.millis === member.millis ? answers?.before : last;
+  const members = answers?.members ?? [];
   if (!cluster) {
-    return {member, before}; // A view that shows the cluster later must not begin with old figures.
+    return {member, before, members}; // A view that shows the cluster later must not begin with old figures.
   }
   record(answers?.cluster, cluster);
-  return {member, before, cluster, clusterBefore: answers?.cluster};
+  return {member, before, cluster, clusterBefore: answers?.cluster, members: seen(members, cluster)};
 }
 
 async function poll() {
-  if (isAsking || document.hidden || wantsLogin) {
+  if (isAsking || document.hidden) {
     return;
   }
   isAsking = true;
   const asked = view;
   try {
-    about ??= await askBriefly("about");
-    if (asked) {
+    if (!asked) { // This route needs no user, so the login form has the banner too.
+      about = await askBriefly("about");
+      isQuorumLost = about?.quorumLost === true;
+    } else {
       /** @type {Cluster | undefined} */
       const cluster = asked.needs?.includes("cluster") ? await askBriefly("cluster") : undefined;
       const own = cluster?.members.find(one => one.self);
       answers = remember(own?.figures ?? await askBriefly("member"), cluster);
-      say(standing, `${own?.name || "this member"}: ${role(answers.member)}`);
+      isQuorumLost = answers.member.quorumLost === true;
+      say(standing, `${own?.name || "this member"}: ${own?.learner ? "learner" : role(answers.member)}`);
     }
     answeredAt = Date.now();
     failure = "";
@@ -119,15 +127,16 @@ async function poll() {
 function showAge() {
   const millis = Date.now() - answeredAt;
   const isOld = millis > oldMillis && !wantsLogin;
+  showQuorum(isQuorumLost && millis <= oldMillis); // An unreachable member says nothing about the quorum.
   place.classList.toggle("old", isOld);
   standing.classList.toggle("problem", isOld);
-  say(freshness, answers ? `figures ${age(millis)} old` : "");
+  say(freshness, answers ? `updated ${age(millis)} ago` : "");
   warning.remove();
   if (wantsLogin) {
     say(standing, "");
   } else if (isOld) {
-    say(standing, "No answer");
-    say(warning, `No answer for ${age(millis)}${failure && `: ${failure}`}.${answers ? " The figures below are old." : ""}`);
+    say(standing, "No response");
+    say(warning, `No response for ${age(millis)}${failure && `: ${failure}`}.${answers ? " The data below is stale." : ""}`);
     place.prepend(warning);
   }
 }

@@ -1,7 +1,7 @@
 // The last answers of each member. A member that stops answering keeps its figures, and they grow old.
-import {between, leading, quantile, total} from "./figures.js";
+import {between, leading, quantile, role, timeOfDay, total} from "./figures.js";
 
-/** @import {Cluster, Figures} from "./types.js" */
+/** @import {Cluster, Figures, Outage} from "./types.js" */
 
 /** Times are those of the last answers together, so that a rare or slow event stays in sight for some seconds. */
 const answersKept = 6;
@@ -13,7 +13,9 @@ const answersKept = 6;
  * @property {boolean} self whether the page asks this member
  * @property {boolean} answers whether it has answered the last question
  * @property {Figures[]} history newest first
- * @property {number} at when the newest figures arrived
+ * @property {boolean} learner
+ * @property {string} release the last known one; empty if it is unknown
+ * @property {Outage} [down] since when the console's member has had no connection to this member
  */
 
 /**
@@ -23,13 +25,12 @@ const answersKept = 6;
  * @returns {Seen[]}
  */
 export function seen(before, cluster) {
-  return cluster.members.map(({id, name, self, figures}) => {
-    const {history, at} = before.find(one => one.id === id) ?? {history: [], at: 0};
+  return cluster.members.map(({id, name, self, learner, release, down, figures}) => {
+    const known = before.find(one => one.id === id), history = known?.history ?? [];
     const isNew = figures && figures.millis !== history[0]?.millis;
     return {
-      id, name: name || id, self, answers: figures !== null,
+      id, name: name || id, self, learner, down, answers: figures !== null, release: release || known?.release || "",
       history: isNew ? [figures, ...history.filter(old => old.millis < figures.millis)].slice(0, answersKept) : history,
-      at: isNew ? Date.now() : at,
     };
   }).sort((one, other) => one.name.localeCompare(other.name, "en", {numeric: true}));
 }
@@ -42,6 +43,24 @@ export function seen(before, cluster) {
 export function leaderOf(members) {
   const leader = leading(members.filter(one => one.answers).map(one => one.history[0]));
   return members.find(one => one.id === leader?.id);
+}
+
+/** @param {Seen} member */
+export function roleOf({answers, down, learner, history}) {
+  return !answers ? (down ? "down" : "no response") : learner ? "learner" : role(history[0]);
+}
+
+/** @param {Seen} member */
+export function releaseOf({release}) {
+  return release ? `Jangada ${release}` : "release unknown";
+}
+
+/**
+ * Describes a member that does not respond. While its connection is open, it may only be slow.
+ * @param {Seen} member
+ */
+export function absence({down}) {
+  return down ? `down since ${timeOfDay(down.since)}${down.orEarlier ? " or earlier" : ""}` : "not responding";
 }
 
 /**

@@ -22,7 +22,7 @@ function contents(ready) {
   const fields = [["Entries", ready.entries && span(ready.entries)], ["Snapshot", ready.snapshot && number(ready.snapshot)],
     ["HardState", ready.hardState && `term ${number(ready.hardState.term)}, commit ${number(ready.hardState.commit)}`],
     ["CommittedEntries", ready.committed && span(ready.committed)], ["ReadStates", ready.reads], ["Messages", messages]];
-  return h("div", {class: "ready"}, h("span", {class: "when"}, `No. ${number(ready.number)}, ${age(ready.ageMillis)} ago:`), " ",
+  return h("div", {class: "ready"}, h("span", {class: "when"}, `#${number(ready.number)}, ${age(ready.ageMillis)} ago:`), " ",
     fields.filter(([, value]) => value).map(([name, value]) => [h("span", null, `${name} `, figure(value)), " "]));
 }
 
@@ -35,7 +35,7 @@ function traffic(member, name) {
   const [now, before] = member.history;
   const peers = [...now.peers ?? []].sort((one, other) => name(one.id).localeCompare(name(other.id), "en", {numeric: true}));
   if (peers.length === 0) {
-    return "no other members";
+    return "no peers";
   }
   const types = [...new Set(now.inside?.messages.map(one => one.type))].sort();
   const ways = /** @type {const} */ (["sent", "received"]);
@@ -44,9 +44,9 @@ function traffic(member, name) {
   return h("table", null,
     h("tr", {class: "peers"}, h("td"), each(peer => figure(name(peer.id)))),
     h("tr", {class: "trips"}, h("th", {scope: "row"}, "round trip"), each(peer => peer.connected
-      ? time(median(member, one => one.peers?.find(old => old.id === peer.id)?.trips) ?? quantile(peer.trips, 0.5)) : "away")),
+      ? time(median(member, one => one.peers?.find(old => old.id === peer.id)?.trips) ?? quantile(peer.trips, 0.5)) : "down")),
     h("tr", null, h("th", {scope: "row"}, "queue"), each(peer => number(peer.queued.messages))),
-    h("tr", {class: "ways"}, h("th", {scope: "row"}, "a second"), peers.map(() => [h("td", null, "out"), h("td", null, "in")])),
+    h("tr", {class: "ways"}, h("th", {scope: "row"}, "per second"), peers.map(() => [h("td", null, "out"), h("td", null, "in")])),
     types.map(type => h("tr", {"data-type": type}, h("th", {scope: "row"}, type), peers.map(peer => ways.map(way => {
       const count = rate(before, now, one => one.inside?.messages.find(kind => kind.peer === peer.id && kind.type === type)?.[way] ?? 0);
       return h("td", {"data-peer": name(peer.id), "data-way": way}, count === 0 ? "·" : figure(perSecond(Math.max(1, Math.round(count))).replace("/s", "")));
@@ -104,16 +104,16 @@ export function partFigures(member, name) {
   return {
     busy: member.answers ? Object.entries(moving).filter(([, count]) => count > 0).map(([way]) => way).join("|") : "",
     figures: {
-      client: lines(["writes ", figure(perSecond(of.writeRate)), ", each ", took(...writes)], ["reads ", figure(perSecond(of.readRate)), ", each ", took("Range")]),
+      client: lines(["writes ", figure(perSecond(of.writeRate)), ", p50 ", took(...writes)], ["reads ", figure(perSecond(of.readRate)), ", p50 ", took("Range")]),
       network: now.inside && traffic(member, name),
-      machine: lines(["applies ", figure(perSecond(of.applyRate)), ", each ", took("apply")], ["queue ", figure(number(Math.max(0, now.commit - now.applied)))],
+      machine: lines(["applies ", figure(perSecond(of.applyRate)), ", p50 ", took("apply")], ["queue ", figure(number(Math.max(0, now.commit - now.applied)))],
         ["revision ", figure(number(now.revision)), ", ", figure(size(now.databaseBytes))]),
-      receive: now.inside && [figure(perSecond(rate(before, now, one => one.inside?.messages.reduce((sum, kind) => sum + kind.received, 0) ?? 0))), " from other members"],
-      Propose: ["open proposals ", figure(number(now.proposals))],
-      WAL: lines(["fsync ", figure(perSecond(of.forceRate))], ["each ", h("span", {class: "force"}, took("wal"))],
+      receive: now.inside && [figure(perSecond(rate(before, now, one => one.inside?.messages.reduce((sum, kind) => sum + kind.received, 0) ?? 0))), " from peers"],
+      Propose: ["pending proposals ", figure(number(now.proposals))],
+      WAL: lines(["fsync ", figure(perSecond(of.forceRate))], ["p50 ", h("span", {class: "force"}, took("wal"))],
         now.inside && ["queue ", figure(number(now.inside.openAppends))]),
-      Step: lines(figure(role(now)), ["term ", figure(number(now.term))], now.role !== "LEADER" && (now.leader ? ["follows ", figure(name(now.leader))] : "knows no leader"),
-        ["open reads ", figure(number(now.reads))]),
+      Step: lines(figure(role(now)), ["term ", figure(number(now.term))], now.role !== "LEADER" && (now.leader ? ["follows ", figure(name(now.leader))] : "no leader"),
+        ["pending reads ", figure(number(now.reads))]),
       ...now.inside && insideFigures(member, now.inside),
     },
   };

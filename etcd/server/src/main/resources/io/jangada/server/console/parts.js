@@ -10,26 +10,26 @@
 
 /** @type {Record<string, Part>} */
 export const parts = {
-  raftNode: {name: "raftNode", type: "RaftNode", holds: true, about: "does what raft asks for: it saves, sends and applies, in a safe order."},
-  Node: {name: "Node", type: "Node", holds: true, about: "puts queues before raft, so that any thread may call it. One loop empties them, and never blocks."},
-  raft: {name: "raft", type: "Raft", holds: true, about: "is the protocol. It decides who leads and what is committed, and touches neither disk nor network."},
-  raftLog: {name: "raftLog", type: "RaftLog", holds: true, about: "is the log as raft sees it: the entries in unstable, after those that it reads from Storage."},
-  client: {name: "client", type: "KvService", about: "is a program that uses the etcd API. KvService and the other services take its requests."},
-  network: {name: "network", type: "TcpNetwork", about: "connects this member to each other one. The table counts messages a second, out and in."},
+  raftNode: {name: "raftNode", type: "RaftNode", holds: true, about: "performs the I/O for raft: it persists entries, sends messages and applies commands, in a safe order."},
+  Node: {name: "Node", type: "Node", holds: true, about: "makes raft thread-safe by queuing all input. A single non-blocking event loop drains the queues."},
+  raft: {name: "raft", type: "Raft", holds: true, about: "is the deterministic protocol core. It elects the leader and commits entries, without any disk or network I/O."},
+  raftLog: {name: "raftLog", type: "RaftLog", holds: true, about: "is raft's view of the log: the entries in Storage, followed by the entries in unstable."},
+  client: {name: "client", type: "KvService", about: "is a program that uses the etcd API. KvService and the other services handle its requests."},
+  network: {name: "network", type: "TcpNetwork", about: "connects this member to its peers. The table shows the messages sent and received per second."},
   machine: {name: "state machine", type: "Applier", about: "holds the keys and values. All members apply the same commands in the same order."},
-  Propose: {name: "Propose", type: "RaftNode.propose", about: "offers a command for the log, and waits for its result."},
-  receive: {name: "Step", type: "Node.step", about: "passes a message of another member to Node."},
-  Ready: {name: "Ready", type: "Ready", about: "is all that raft wants done: entries to save, messages to send, committed entries to apply. Heartbeats alone are not shown."},
-  WAL: {name: "WAL", type: "Wal", about: "is the log on disk. A member acknowledges an entry only after its fsync."},
-  Storage: {name: "Storage", type: "GroupStorage", about: "has the stable entries. raftNode writes it after the WAL; raft only reads it."},
-  Advance: {name: "Advance", type: "LocalEvent", about: "tells raft that work is done. Saving and applying run side by side here, and each has its own event: StorageAppended and StorageApplied."},
-  propc: {name: "propc", type: "Mailbox.proposals", about: "queues the proposals of this member. They also wait here while there is no leader."},
-  recvc: {name: "recvc", type: "Mailbox.messages", about: "queues the messages of other members."},
-  readyc: {name: "readyc", type: "ReadyHandler", about: "hands each Ready to raftNode. Here it is a call on Node's loop, so at most one waits."},
-  advancec: {name: "advancec", type: "Mailbox.requests", about: "queues the reports that entries are stable or applied."},
-  Step: {name: "Step", type: "Raft.step", about: "takes one message or proposal, and changes the state by the rules of Raft."},
-  append: {name: "append", type: "RaftLog.append", about: "puts entries at the end of the log. On a follower, they replace entries that contradict the leader's."},
-  unstable: {name: "unstable", type: "Unstable", about: "has the newest entries, until raftNode reports that they are on the disk."},
+  Propose: {name: "Propose", type: "RaftNode.propose", about: "submits a command to the log and waits for its result."},
+  receive: {name: "Step", type: "Node.step", about: "passes a peer's message to Node."},
+  Ready: {name: "Ready", type: "Ready", about: "is a batch of work from raft: entries to persist, messages to send and committed entries to apply. Heartbeat-only batches are hidden."},
+  WAL: {name: "WAL", type: "Wal", about: "is the write-ahead log on disk. A member acknowledges an entry only after its fsync."},
+  Storage: {name: "Storage", type: "GroupStorage", about: "holds the stable entries. raftNode writes it after the WAL; raft only reads it."},
+  Advance: {name: "Advance", type: "LocalEvent", about: "notifies raft of completed work. Jangada persists and applies concurrently, so each has its own event: StorageAppended and StorageApplied."},
+  propc: {name: "propc", type: "Mailbox.proposals", about: "queues this member's proposals. They also wait here while there is no leader."},
+  recvc: {name: "recvc", type: "Mailbox.messages", about: "queues incoming messages from peers."},
+  readyc: {name: "readyc", type: "ReadyHandler", about: "hands each Ready to raftNode. In Jangada it is a method call on Node's loop, so at most one Ready is pending."},
+  advancec: {name: "advancec", type: "Mailbox.requests", about: "queues the notifications that entries are stable or applied."},
+  Step: {name: "Step", type: "Raft.step", about: "processes one message or proposal according to the Raft protocol."},
+  append: {name: "append", type: "RaftLog.append", about: "adds entries to the log. A follower first truncates any entries that conflict with the leader's."},
+  unstable: {name: "unstable", type: "Unstable", about: "holds the newest entries until raftNode reports that they are durable."},
 };
 
 /**
@@ -38,13 +38,13 @@ export const parts = {
  */
 export const flows = {
   request: {name: "Request", way: "client Propose propc Step append unstable",
-    about: "A client's command passes Propose and propc to Step. The leader appends it to unstable; a follower sends it on to the leader."},
+    about: "A client's command passes through Propose and propc to Step. The leader appends it to unstable; a follower forwards it to the leader."},
   sending: {name: "Sending", way: "raft readyc Ready network",
-    about: "raft puts its messages into a Ready. raftNode takes the Ready from readyc, and gives the messages to the network."},
+    about: "raft puts its messages into a Ready. raftNode takes the Ready from readyc and sends the messages over the network."},
   receiving: {name: "Receiving", way: "network receive recvc Step append unstable | raftLog",
-    about: "A message of another member passes Step and recvc to raft. Entries go into raftLog; acknowledgements move its commit index."},
+    about: "A peer's message passes through Step and recvc to raft. Entries go into raftLog; acknowledgements advance the commit index."},
   applying: {name: "Applying", way: "raft readyc Ready WAL Storage Advance | Ready machine Advance advancec raftLog | machine client",
-    about: "raftNode saves a Ready's entries to WAL and Storage, and gives its committed entries to the state machine. Advance reports both to raft."},
+    about: "raftNode writes a Ready's entries to the WAL and Storage, and passes the committed entries to the state machine. Advance reports both to raft."},
 };
 
 /**

@@ -35,7 +35,7 @@ function arrow(name, corners) {
 
 /** @param {(part: string) => void} choose gets the part that the user has chosen */
 export function picture(choose) {
-  const element = h("div", {class: "picture", role: "group", "aria-label": "The parts of a member, and what flows between them"});
+  const element = h("div", {class: "picture", role: "group", "aria-label": "The components of a member and the data flow between them"});
   const boxes = new Map(Object.entries(parts).map(([id, part]) => {
     const figures = h("div", {class: "figures"});
     const box = h("div", {class: part.holds ? "box holds" : "box", "data-box": id},

@@ -72,7 +72,7 @@ export function stateAt(story, at, member) {
   past.filter(step => step.member === member).forEach(step => take(state, step));
   const isNamedBy = (/** @type {string} */ name) => past.some(step => step.name === name && step.peer === member);
   if (isNamedBy("leader gone") && state.done.size === 0) {
-    state.role = "gone";
+    state.role = "down";
   }
   if (isNamedBy("acknowledged")) {
     state.done.add("forced");

@@ -2,6 +2,7 @@
 import {ask, askBriefly, call, encode, reason} from "./api.js";
 import {fill, h} from "./dom.js";
 import {time} from "./figures.js";
+import {menu} from "./menu.js";
 
 /** @import {Story} from "./story.js" */
 /** @import {About, Trace} from "./types.js" */
@@ -17,7 +18,7 @@ const key = "console/hello";
 
 /**
  * @param {About} about
- * @param {(story: Story) => void} open
+ * @param {(story: Story, options?: {plays: boolean}) => void} open
  * @param {(text: string) => void} explain says what the page waits for, or what has failed
  */
 export function requests(about, open, explain) {
@@ -25,20 +26,23 @@ export function requests(about, open, explain) {
   let listed = "", nextList = 0;
   /** @type {{known: Set<string>, until: number} | null} */
   let awaited = null;
+  /** Whether the trace that the user last requested starts playing when it arrives. */
+  let plays = false;
 
-  /** @param {() => Promise<unknown>} work */
-  const trying = work => async () => {
+  /** @type {(work: () => Promise<unknown>, options?: {plays: boolean}) => () => Promise<void>} */
+  const trying = (work, options) => async () => {
     awaited = null;
+    plays = options?.plays ?? false;
     try {
       await work();
     } catch (error) {
-      explain(`That failed: ${reason(error)}.`);
+      explain(`Could not trace the request: ${reason(error)}.`);
     }
   };
 
   /** @param {Trace} trace */
   async function follow(trace) {
-    open({title: `${trace.request}, ${time(trace.tookNanos / 1e9)}`, content: trace.content, error: trace.error, steps: await ask(`requests/${trace.id}`)});
+    open({title: `${trace.request}, ${time(trace.tookNanos / 1e9)}`, content: trace.content, error: trace.error, steps: await ask(`requests/${trace.id}`)}, {plays});
   }
 
   /**
@@ -48,14 +52,14 @@ export function requests(about, open, explain) {
    * @param {object} request
    */
   async function send(method, name, request) {
-    explain("The request is on its way.");
+    explain("Sending the request …");
     const known = ids(await ask("requests"));
     const failure = await call(method, request, traced).then(() => null, error => error);
     /** @type {Kept} */
     const {recent} = await ask("requests");
     const own = recent.find(trace => !known.has(trace.id) && trace.request === name && trace.content.includes(key));
     if (!own) {
-      throw failure ?? new Error("the member has kept no timeline");
+      throw failure ?? new Error("the member recorded no trace");
     }
     await follow(own);
   }
@@ -67,7 +71,7 @@ export function requests(about, open, explain) {
 
   async function awaitWrite() {
     awaited = {known: ids(await ask("next-write")), until: Date.now() + awaitMillis};
-    explain("The page waits a minute for a client's write to its member. Try: etcdctl put greeting hello");
+    explain("Waiting up to a minute for a client to write to this member. Try: etcdctl put greeting hello");
   }
 
   async function followElection() {
@@ -75,7 +79,7 @@ export function requests(about, open, explain) {
     if (steps) {
       open({title: `${winner} is elected for term ${term}`, term, steps});
     } else {
-      explain("No member that answers remembers an election that it won.");
+      explain("No reachable member has a record of winning an election.");
     }
   }
 
@@ -107,23 +111,24 @@ export function requests(about, open, explain) {
     const known = awaited?.known;
     const write = known && kept.recent.find(trace => !known.has(trace.id) && trace.request !== "Range");
     if (write) {
-      await trying(() => follow(write))();
+      await trying(() => follow(write), {plays})();
     } else if (awaited && Date.now() > awaited.until) {
       awaited = null;
-      explain("No write that you may see has reached this member within a minute.");
+      explain("Timed out: this member received no write that you have permission to see.");
     }
   }
 
   /** @type {(label: string, work: () => Promise<unknown>) => HTMLElement} */
   const button = (label, work) => h("button", {type: "button", onclick: trying(work)}, label);
+  const sendPut = () => send("kv/put", "Put", {key: encode(key), value: encode(new Date().toISOString())});
+  const mayWrite = about.demo || about.console === "on" && about.json;
   return {
-    buttons: h("div", {class: "tabs", role: "group", "aria-label": "Follow"}, h("span", null, "Follow"),
-      button("The next write", awaitWrite),
+    play: h("button", {type: "button", class: "main", onclick: trying(mayWrite ? sendPut : awaitWrite, {plays: true}),
+      title: mayWrite ? `Writes the key ${key}, and plays the recorded steps` : "Waits for a client's write, and plays the recorded steps"},
+    mayWrite ? "Play a put" : "Play the next write"),
+    menu: menu("Trace", 420, button("The next write", awaitWrite),
       about.json && button("A read", () => send("kv/range", "Range", {key: encode(key)})),
-      button("The last election", followElection)),
-    element: h("section", {class: "panel"}, h("h2", null, "Single requests"),
-      h("p", {class: "quiet"}, "Slow requests of the page's member, and those that somebody has traced. Choose one to follow it."), list),
-    sendPut: trying(() => send("kv/put", "Put", {key: encode(key), value: encode(new Date().toISOString())})),
+      button("The last election", followElection), h("h2", null, "Slow and traced requests"), list).element,
     update,
   };
 }

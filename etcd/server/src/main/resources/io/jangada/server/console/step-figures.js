@@ -54,8 +54,8 @@ function passing(story, {name, peer}, {role, vote}) {
     "index asked": leaves(peer ? "MsgReadIndex" : "MsgHeartbeat"),
     "quorum asked": {...leaves("MsgHeartbeat"), recvc: figure("MsgReadIndex")},
     "confirmed": arrives("MsgHeartbeatResp"),
-    "index known": {Ready: lines(["ReadStates ", followed("the read's index")])},
-    "leader gone": {network: lines([figure(peer), " is gone"])},
+    "index known": {Ready: lines(["ReadStates ", followed("the read index")])},
+    "leader gone": {network: lines([figure(peer), " is down"])},
     "timeout now": arrives("MsgTimeoutNow"),
     "pre vote asked": leaves("MsgPreVote"),
     "pre vote granted": arrives("MsgPreVote"),
@@ -75,9 +75,9 @@ function passing(story, {name, peer}, {role, vote}) {
  */
 function client({error}, {done}) {
   if (done.has("answered")) {
-    return figure(error ? "has the error" : "has the answer");
+    return figure(error ? "received an error" : "received the response");
   }
-  return done.has("received") && (done.size === 1 ? followed("the request") : "waits for the answer");
+  return done.has("received") && (done.size === 1 ? followed("the request") : "waiting for the response");
 }
 
 /**
@@ -91,13 +91,13 @@ function ofEntry(story, {done, role, acknowledged}) {
   const isOpen = done.has("proposed") && !done.has("answered");
   const marks = [["in the log", "appended"], ["stable", "forced"], ["committed", "committed"], ["applied", "applied"]];
   return {
-    Propose: isOpen && "waits for the result",
+    Propose: isOpen && "waiting for the result",
     propc: isOpen && !done.has("appended") && !done.has("forwarded") && followed("the command"),
     Step: lines(figure(role), acknowledged.length > 0 && ["acknowledged by ", figure(acknowledged.join(", "))]),
     unstable: done.has("appended") && !done.has("forced") && entry(),
-    WAL: done.has("written") && lines(entry(), done.has("forced") ? "fsync done" : "waits for fsync"),
+    WAL: done.has("written") && lines(entry(), done.has("forced") ? "fsync done" : "waiting for fsync"),
     Storage: done.has("forced") && entry(),
-    machine: done.has("applying") && lines([done.has("applied") ? "has applied " : "applies ", entry()]),
+    machine: done.has("applying") && lines([done.has("applied") ? "applied " : "applying ", entry()]),
     raftLog: done.has("appended") && lines(figure(entryName(story)), ...marks.map(([mark, name]) => [mark, done.has(name) ? figure("yes") : h("span", null, "not yet")])),
   };
 }
@@ -110,7 +110,7 @@ function ofEntry(story, {done, role, acknowledged}) {
 function ofRead(ignored, {done, heard}) {
   return {
     Step: heard.length > 0 && lines(["confirmed by ", figure(heard.join(", "))]),
-    machine: done.has("read") ? followed("the result") : done.has("applied") && "has reached the read's index",
+    machine: done.has("read") ? followed("the result") : done.has("applied") && "has reached the read index",
   };
 }
 
@@ -125,7 +125,7 @@ function ofElection(story, state) {
   return {
     ...ofEntry(story, state),
     Step: lines(figure(role), done.size > 0 && (hasNewTerm ? ["term ", figure(number(term))] : `not yet in term ${number(term)}`),
-      heard.length > 0 && [hasNewTerm ? "votes of " : "pre-votes of ", figure(heard.join(", "))]),
+      heard.length > 0 && [hasNewTerm ? "votes from " : "pre-votes from ", figure(heard.join(", "))]),
     WAL: lines(vote !== "" && followed(`vote for ${vote}`), done.has("written") && followed(entryName(story))),
   };
 }

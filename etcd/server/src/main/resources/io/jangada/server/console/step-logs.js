@@ -1,6 +1,6 @@
 // How far each member has come with the followed entry, or with the election, at one step.
-import {fill, h, say} from "./dom.js";
-import {kindOf, stateAt} from "./replay.js";
+import {h} from "./dom.js";
+import {kindOf} from "./replay.js";
 import {entryName} from "./step-figures.js";
 
 /** @import {State} from "./replay.js" */
@@ -9,13 +9,7 @@ import {entryName} from "./step-figures.js";
 /** The label of each stage, and the steps that reach it. */
 const stages = {
   write: [["appended", "appended"], ["written", "written"], ["fsync", "forced"], ["committed", "committed"], ["applied", "applied"]],
-  election: [["pre-vote", "pre candidate", "pre vote granted"], ["vote", "candidate", "vote granted"], ["knows the leader", "leader", "follows"]],
-};
-
-const legends = {
-  write: "The entry is dashed until it is stable, and hollow until it is committed. ",
-  election: "A follower shows the empty entry once the leader has its acknowledgement. ",
-  read: "This request adds nothing to the logs. ",
+  election: [["pre-vote", "pre candidate", "pre vote granted"], ["vote", "candidate", "vote granted"], ["leader known", "leader", "follows"]],
 };
 
 /**
@@ -31,36 +25,14 @@ function cells(story, {done}) {
 
 /**
  * @param {Story} story
- * @param {number} at
- * @param {string} member
- * @param {string[][]} all the stages
+ * @param {State} state
  */
-function row(story, at, member, all) {
-  const state = stateAt(story, at, member);
-  const isReached = (/** @type {string[]} */ names) => names.some(name => state.done.has(name));
-  return h("div", {class: "step-log", "data-member": member},
-    h("div", {class: "whose"}, h("strong", null, member), " ", state.role && h("span", {class: state.role === "leader" ? "chip main" : "chip"}, state.role),
-      !state.isRecorded && h("div", {class: "quiet"}, "no recorded steps")),
-    cells(story, state),
-    h("ol", {class: "stages"}, all.map(([label, ...names]) => h("li", {class: isReached(names) && "reached"}, label))));
-}
-
-export function stepLogs() {
-  const title = h("h2");
-  const rows = h("div");
-  const legend = h("p", {class: "quiet"});
-  return {
-    element: h("section", {class: "panel logs"}, title, rows, legend),
-    /**
-     * @param {Story} story
-     * @param {number} at
-     * @param {string[]} members their names
-     */
-    show(story, at, members) {
-      const kind = kindOf(story);
-      say(title, `The logs at step ${at + 1}`);
-      fill(rows, kind !== "read" && members.map(member => row(story, at, member, stages[kind])));
-      say(legend, `${legends[kind]}Close the steps to see the live figures.`);
-    },
-  };
+export function stepLog(story, state) {
+  const kind = kindOf(story);
+  if (kind === "read") {
+    return h("div", {class: "quiet"}, "This request adds no log entry.");
+  }
+  return [cells(story, state), h("ol", {class: "stages"}, stages[kind].map(([label, ...names]) =>
+    h("li", {class: names.some(name => state.done.has(name)) && "reached"}, label))),
+  !state.isRecorded && h("div", {class: "quiet"}, "no recorded steps")];
 }

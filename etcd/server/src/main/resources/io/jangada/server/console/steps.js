@@ -21,7 +21,7 @@ function appended({member}, all) {
   }
   return all.some(one => one.name === "forwarded")
     ? {...receives, way: `${receives.way} append unstable`, text: `The leader ${member} takes the MsgProp from recvc, and appends the command to unstable as a new entry.`}
-    : {flow: "request", way: "propc Step append unstable", text: `Step takes the command from propc. ${member} leads, so it appends the command to unstable as a new entry.`};
+    : {flow: "request", way: "propc Step append unstable", text: `Step takes the command from propc. ${member} is the leader, so it appends the command to unstable as a new entry.`};
 }
 
 /**
@@ -33,18 +33,18 @@ function ofWrite(step, all) {
   const {member, peer} = step;
   const follows = all.some(one => one.peer === member && one.name === "sent");
   return {
-    "proposed": {flow: "request", way: "client Propose propc", text: `raftNode of ${member} calls Propose, and the command waits in propc.`},
-    "forwarded": {...sends, way: `propc Step | ${sends.way}`, text: `${member} does not lead, so it sends the command to ${peer} in a MsgProp.`},
+    "proposed": {flow: "request", way: "client Propose propc", text: `On ${member}, raftNode calls Propose, and the command waits in propc.`},
+    "forwarded": {...sends, way: `propc Step | ${sends.way}`, text: `${member} is not the leader, so it forwards the command to ${peer} in a MsgProp.`},
     "appended": appended(step, all),
-    "sent": {...sends, text: `A Ready of ${member} has a MsgApp with the entry. raftNode sends it to ${peer}, without waiting for its own disk.`},
-    "written": {...saves, text: `raftNode of ${member} writes the Ready's entry to the WAL. The entry is not durable yet.`},
+    "sent": {...sends, text: `${member} replicates the entry to ${peer} in a MsgApp, without waiting for its own fsync.`},
+    "written": {...saves, text: `${member} writes the entry to its write-ahead log (WAL). The entry is not durable yet.`},
     "forced": {flow: "applying", way: `WAL Storage Advance advancec raftLog${follows ? " | network" : ""}`,
-      text: `The fsync of ${member}'s WAL has ended. raftNode adds the entry to Storage, and Advance takes it out of unstable.${follows ? " Only now does it send MsgAppResp." : ""}`},
-    "acknowledged": {...receives, text: `${member} gets the MsgAppResp of ${peer}: the entry is on that member's disk.`},
+      text: `The WAL fsync finishes on ${member}. The entry is now durable, and moves from unstable to Storage.${follows ? " Only now does the follower send its MsgAppResp." : ""}`},
+    "acknowledged": {...receives, text: `${member} receives a MsgAppResp from ${peer}: the entry is on that member's disk.`},
     "committed": {flow: "receiving", way: follows ? `${receives.way} | raftLog` : "Step | raftLog", text: follows
-      ? `${member} learns the new commit index from the leader.` : `A majority has the entry on disk, so ${member} commits it. It can no longer be lost.`},
-    "applying": {flow: "applying", way: "raft readyc Ready machine", text: `A Ready of ${member} has the committed entry. raftNode gives it to the state machine.`},
-    "applied": {flow: "applying", way: "machine Advance advancec raftLog", text: `The state machine of ${member} has applied the command. Advance reports that through advancec.`},
+      ? `${member} learns the new commit index from the leader.` : `A quorum has the entry on disk, so ${member} commits it. It can no longer be lost.`},
+    "applying": {flow: "applying", way: "raft readyc Ready machine", text: `On ${member}, raftNode takes the committed entry from a Ready and passes it to the state machine.`},
+    "applied": {flow: "applying", way: "machine Advance advancec raftLog", text: `The state machine on ${member} has applied the command. Advance notifies raft through advancec.`},
   }[step.name];
 }
 
@@ -53,15 +53,15 @@ function ofWrite(step, all) {
  * @returns {Told | undefined}
  */
 function ofRead({name, member, peer}) {
-  const asksAll = "notes its commit index, and sends heartbeats to make sure that it still leads.";
+  const asksAll = "records its commit index and sends heartbeats to confirm that it is still the leader.";
   return {
     "index asked": {...sends, way: `Step | ${sends.way}`, text: peer
-      ? `${member} may lag behind. It asks the leader ${peer} for the commit index, in a MsgReadIndex.` : `The leader ${member} ${asksAll}`},
-    "quorum asked": {...receives, way: `${receives.way} | ${sends.way}`, text: `The leader ${member} gets the MsgReadIndex. It ${asksAll}`},
-    "confirmed": {...receives, text: `${member} gets the MsgHeartbeatResp of ${peer}, which still follows it.`},
-    "index known": {flow: "applying", way: "raft readyc Ready", text: `A majority has confirmed the leader. A Ready tells raftNode of ${member} which index the read needs.`},
-    "applied": {flow: "applying", way: "Ready machine", text: `The state machine of ${member} has applied all entries up to that index.`},
-    "read": {flow: "applying", way: "machine", text: `${member} reads its own state. Nothing goes into the log.`},
+      ? `${member} may have stale data, so it requests the commit index from the leader ${peer} in a MsgReadIndex.` : `The leader ${member} ${asksAll}`},
+    "quorum asked": {...receives, way: `${receives.way} | ${sends.way}`, text: `The leader ${member} receives the MsgReadIndex. It ${asksAll}`},
+    "confirmed": {...receives, text: `${member} receives a MsgHeartbeatResp from ${peer}, which confirms its leadership.`},
+    "index known": {flow: "applying", way: "raft readyc Ready", text: `A quorum has confirmed the leader. On ${member}, a Ready delivers the read index to raftNode.`},
+    "applied": {flow: "applying", way: "Ready machine", text: `The state machine on ${member} has applied all entries up to that index.`},
+    "read": {flow: "applying", way: "machine", text: `${member} serves the read from its local state, without writing to the log.`},
   }[name];
 }
 
@@ -71,23 +71,23 @@ function ofRead({name, member, peer}) {
  * @returns {Told | undefined}
  */
 function ofElection({name, member, peer}, all) {
-  const begins = all[0].name === name ? `${member} has heard no leader for an election timeout. It` : member;
+  const begins = all[0].name === name ? `${member} has not heard from a leader for an election timeout. It` : member;
   return {
-    "leader gone": {flow: "receiving", way: "network", text: `The process of the leader ${peer} has ended. ${member} notices that at once, and need not wait for a timeout.`},
-    "timeout now": {...receives, text: `The leader ${peer} hands over: its MsgTimeoutNow tells ${member} to campaign at once.`},
+    "leader gone": {flow: "receiving", way: "network", text: `The leader ${peer} has exited. ${member} detects this immediately, so failover starts without an election timeout.`},
+    "timeout now": {...receives, text: `The leader ${peer} transfers leadership: its MsgTimeoutNow tells ${member} to campaign at once.`},
     "pre candidate": {...decides, text: `${begins} becomes a pre-candidate, and keeps its term until it knows that it can win.`},
-    "pre vote asked": {...sends, text: `${member} asks ${peer} in a MsgPreVote whether it would get its vote.`},
-    "pre vote granted": {...receives, text: `${member} would vote for ${peer}: it knows no live leader, and its own log is not newer.`},
+    "pre vote asked": {...sends, text: `${member} sends a MsgPreVote to check whether ${peer} would vote for it.`},
+    "pre vote granted": {...receives, text: `${member} would vote for ${peer}: it has no live leader, and its own log is not newer.`},
     "pre vote refused": {...receives, text: `${member} would not vote for ${peer}.`},
-    "pre vote received": {...receives, text: `${member} gets the MsgPreVoteResp of ${peer}, and counts it.`},
-    "candidate": {...saves, way: `Step | ${saves.way}`, text: `${begins} becomes a candidate: it raises its term, votes for itself, and saves both to the WAL.`},
-    "vote asked": {...sends, text: `${member} asks ${peer} for its vote. The MsgVote leaves once the new term is on disk.`},
-    "vote granted": {...receives, way: `${receives.way} | ${saves.way}`, text: `${member} votes for ${peer}. It saves the vote to the WAL before it answers, so it cannot vote twice in this term.`},
-    "vote refused": {...receives, text: `${member} refuses ${peer} its vote: it has voted for another member, or its own log is newer.`},
-    "vote received": {...receives, text: `${member} gets the MsgVoteResp of ${peer}, and counts it.`},
-    "leader": {...decides, way: "Step append unstable", text: `${member} has the votes of a majority, and leads. It appends an empty entry of the new term.`},
+    "pre vote received": {...receives, text: `${member} receives and counts the MsgPreVoteResp from ${peer}.`},
+    "candidate": {...saves, way: `Step | ${saves.way}`, text: `${begins} becomes a candidate: it increments its term, votes for itself, and saves both to the WAL.`},
+    "vote asked": {...sends, text: `${member} asks ${peer} for its vote. It sends the MsgVote once the new term is on disk.`},
+    "vote granted": {...receives, way: `${receives.way} | ${saves.way}`, text: `${member} votes for ${peer}. It saves the vote to the WAL before it responds, so it cannot vote twice in this term.`},
+    "vote refused": {...receives, text: `${member} rejects the vote request from ${peer}: it has voted for another member, or its own log is newer.`},
+    "vote received": {...receives, text: `${member} receives and counts the MsgVoteResp from ${peer}.`},
+    "leader": {...decides, way: "Step append unstable", text: `${member} wins a quorum of votes and becomes the leader. It appends an empty entry for the new term.`},
     "follows": {...receives, text: `${member} hears from the new leader, and follows ${peer}.`},
-    "first commit": {flow: "receiving", way: "Step | raftLog", text: `A majority has the empty entry, so ${member} commits it, and all earlier entries with it.`},
+    "first commit": {flow: "receiving", way: "Step | raftLog", text: `A quorum has the empty entry, so ${member} commits it, and all earlier entries with it.`},
   }[name];
 }
 
@@ -100,11 +100,11 @@ function ofElection({name, member, peer}, all) {
  */
 export function tell(step, all, error) {
   if (step.name === "received") {
-    return {flow: "request", way: "client", text: `${step.member} has read the client's request.`};
+    return {flow: "request", way: "client", text: `${step.member} receives the client's request.`};
   }
   if (step.name === "answered") {
     return {flow: "applying", way: error ? "client" : "machine client",
-      text: error ? `The request fails. ${step.member} answers with ${error}` : `${step.member} answers the client.`};
+      text: error ? `The request fails. ${step.member} returns ${error}` : `${step.member} sends the response to the client.`};
   }
   const isWrite = all.some(one => one.name === "proposed");
   return (isWrite ? ofWrite(step, all) : ofRead(step) ?? ofElection(step, all) ?? ofWrite(step, all)) ?? {flow: "", way: "", text: `${step.member}: ${step.name}.`};

@@ -1,6 +1,6 @@
 // The answers of the console's routes. Only the type checker reads this file.
 
-/** @typedef {{console: string, json: boolean, requests: boolean, etcd: string, demo?: boolean}} About */
+/** @typedef {{console: string, json: boolean, requests: boolean, etcd: string, quorumLost?: boolean, demo?: boolean}} About */
 
 /**
  * A histogram of times. `least` is the first bound in seconds, and each bound is twice the one before.
@@ -85,6 +85,7 @@
  * @property {number} applied
  * @property {number} proposals
  * @property {number} reads
+ * @property {boolean} [quorumLost]
  * @property {boolean} votes
  * @property {boolean} stopped
  * @property {number} revision
@@ -103,9 +104,11 @@
  */
 
 /**
- * A member of the cluster; `figures` is null if it did not answer.
- * @typedef {{id: string, name: string, learner: boolean, self: boolean, clientUrls: string[], figures: Figures | null}} Member
+ * A member of the cluster; `figures` is null if it did not respond. `release` is empty if it is unknown.
+ * @typedef {{id: string, name: string, learner: boolean, self: boolean, clientUrls: string[], figures: Figures | null, release?: string, down?: Outage}} Member
  */
+
+/** @typedef {{since: number, orEarlier: boolean}} Outage */
 
 /**
  * @typedef {object} ClusterEvent
@@ -123,7 +126,7 @@
 
 /**
  * The last two answers of the page's member, and of the cluster if the view needs them.
- * @typedef {{member: Figures, before?: Figures, cluster?: Cluster, clusterBefore?: Cluster}} Answers
+ * @typedef {{member: Figures, before?: Figures, cluster?: Cluster, clusterBefore?: Cluster, members: import("./members.js").Seen[]}} Answers
  */
 
 /**
