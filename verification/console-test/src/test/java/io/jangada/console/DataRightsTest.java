@@ -150,7 +150,8 @@ class DataRightsTest {
             Page page = pages.open(member, "data", 390, ColorScheme.LIGHT);
 
             logIn(page, "wrong");
-            assertThat(page.getByRole(AriaRole.ALERT)).containsText("invalid user ID or password");
+            assertThat(page.locator("main").getByRole(AriaRole.ALERT))
+                    .containsText("invalid user ID or password");
             page.screenshot(new Page.ScreenshotOptions()
                     .setPath(PICTURES.resolve("console-login-390.png")));
             logIn(page, "right");
@@ -161,6 +162,7 @@ class DataRightsTest {
             page.locator("#leave").click();
             assertThat(page.getByLabel("Password")).isVisible();
             assertThat(button(page, "hidden")).hasCount(0);
+            page.close(); // Otherwise the page polls the stopped member, and reports an error.
             page.close();
         }
     }

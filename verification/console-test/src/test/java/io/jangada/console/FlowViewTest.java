@@ -44,6 +44,8 @@ class FlowViewTest {
     private static final Pattern NUMBER = Pattern.compile("^[1-9]");
     private static final Pattern OLD = Pattern.compile("\\bold\\b");
     private static final Duration FRAME = Duration.ofSeconds(2);
+    /** On an overloaded machine, a member's JVM can take over a minute to start. */
+    private static final double RESTART_MILLIS_MAX = 180_000;
     private static final Duration SLOW_FORCE = Duration.ofMillis(700);
     /** The bucket of the histogram that has {@link #SLOW_FORCE}, or the next one. */
     private static final Pattern SLOW = Pattern.compile("^([5-9]\\d\\d ms|\\d\\.\\d s)$");
@@ -405,7 +407,9 @@ class FlowViewTest {
                                   return logs.length === 3 && ends.size === 1 && states.join() === 'running,running,running'
                                     && logs.find(log => log.querySelector('.chip.main'))?.dataset.member;
                                 }""",
-                        null, new Page.WaitForFunctionOptions().setPollingInterval(100))
+                        null,
+                        new Page.WaitForFunctionOptions().setPollingInterval(100)
+                                .setTimeout(RESTART_MILLIS_MAX))
                 .jsonValue());
     }
 }

@@ -39,6 +39,7 @@ class SpaceViewTest {
             assertThat(page.locator("main")).containsText("outside the prefix300 KiB");
             page.setViewportSize(390, 900);
             Pages.fits(page);
+            page.close(); // Otherwise the page polls the stopped member, and reports an error.
         }
     }
 }
