@@ -162,7 +162,6 @@ class DataRightsTest {
             page.locator("#leave").click();
             assertThat(page.getByLabel("Password")).isVisible();
             assertThat(button(page, "hidden")).hasCount(0);
-            page.close(); // Otherwise the page polls the stopped member, and reports an error.
             page.close();
         }
     }
