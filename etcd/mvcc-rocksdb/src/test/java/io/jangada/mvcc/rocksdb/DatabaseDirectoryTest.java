@@ -113,12 +113,13 @@ final class DatabaseDirectoryTest {
     void aStoreOfALaterFormatIsRefusedAndStaysAsItIs() throws IOException {
         Path directory = folder.resolve("db");
         try (RocksBackend backend = open(directory)) {
-            MvccStore.open(backend);
+            MvccStore store = MvccStore.open(backend);
             Batch later = new Batch();
             later.put(Table.META, ByteString.copyFromUtf8("sformat"),
                     ByteString.copyFrom(new byte[]{0, 0, 0, 0, 0, 0, 0, 9}));
             backend.write(later);
             backend.persist();
+            store.close();
         }
         Map<String, Object> before = files(directory);
         assertThatThrownBy(() -> open(directory)).isInstanceOf(StoreVersionException.class)
