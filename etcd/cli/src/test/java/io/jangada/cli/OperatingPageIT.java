@@ -47,7 +47,7 @@ class OperatingPageIT {
     private static final String LAGGING = "Which follower lags";
     private static final String LOAD = "Which client causes the load";
     private static final String SPACE = "What fills the quota";
-    private static final String JUDGING = "How a member judges itself";
+    private static final String HEALTH_CHECKS = "Health checks";
     private static final String FINDING = "Finding the members by a registry or by DNS";
     private static final String DISKS = "When disks die";
     private static final String CHANGING = "Changing the members";
@@ -123,7 +123,7 @@ class OperatingPageIT {
 
     /** One cluster goes through all that may happen to it. */
     @Test
-    @Runs({STARTING, CHECKING, LAGGING, JUDGING, LOGS, SLOW, DISKS, CHANGING, BACKUPS, MAJORITY,
+    @Runs({STARTING, CHECKING, LAGGING, HEALTH_CHECKS, LOGS, SLOW, DISKS, CHANGING, BACKUPS, MAJORITY,
         RESTORING, FORCING, LOAD, SPACE})
     void clusterKeepsItsWritesThroughAllRecipes(TestInfo test) throws Exception {
         String start = command(STARTING, "jangada server --name m1");
@@ -164,7 +164,7 @@ class OperatingPageIT {
                 .filteredOn(line -> line.contains(page.quoted(LOAD, "REQUESTS/S"))).hasSize(3);
         assertThat(machine(1).run(command(SPACE, "jangada du")))
                 .contains(page.quoted(SPACE, "HISTORY"));
-        assertThat(machine(1).run(command(JUDGING, "curl"))).contains("\"certificates\"")
+        assertThat(machine(1).run(command(HEALTH_CHECKS, "curl"))).contains("\"certificates\"")
                 .doesNotContain("problem");
         assertThat(machine(1).run(command(LOGS, "etcdctl member list"))).contains(machine(2).id());
         assertThat(machine(1).logged()).contains(machine(2).id());
