@@ -61,8 +61,6 @@
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
     <target.dir>target</target.dir>
     <classes.prefix/>
-    <!-- exports objects to the optional annotations; ModulesTest checks the types in signatures. -->
-    <javac.lint>-Xlint:all,-exports,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic</javac.lint>
     <!-- Only the publisher knows these: RELEASING.md. -->
     <release.url/>
     <release.git/>
@@ -72,14 +70,14 @@
     <skipTests>false</skipTests>
     <!-- Ends a test that hangs, and means nothing else: no test says how fast a machine is. A test may have to build a release first. -->
     <test.limit>20 m</test.limit>
-    <!-- For Surefire and Failsafe. The profile thorough runs the tests that are left out here. -->
-    <excludedGroups>thorough</excludedGroups>
+    <!-- For Surefire and Failsafe. The profiles slow and thorough run the tests that are left out here. -->
+    <excludedGroups>slow,thorough</excludedGroups>
     <!-- Each JVM takes seconds to warm up, and modules build side by side. Only the large modules, for which all others wait, start more. -->
     <forkCount>1</forkCount>
     <!-- What tests log is in target/surefire-reports and target/failsafe-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Compilers and most tests end before the second JIT compiler has paid for itself. Huge pages save them page faults; only
-         Linux knows that option. -->
+         Linux knows that option. They also skip bytecode verification; the programs that tests start do not. -->
     <jvm.shortLived>-XX:VMOptionsFile=${root.dir}/config/short-lived.jvm</jvm.shortLived>
     <test.jvm>-ea "${jvm.shortLived}"</test.jvm>
     <!-- Inlines as little as the server does. With its default limits, the second compiler takes as long as the tests themselves. -->
@@ -591,12 +589,9 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>${javac.lint}</arg>
-            <arg>-Werror</arg>
-            <!-- A forked compiler gets Maven's own JVM options, which also open javac to Error Prone. -->
-            <arg>-J-XX:VMOptionsFile=${root.dir}/.mvn/jvm.config</arg>
+            <arg>-J${jvm.shortLived}</arg>
             <arg>-J-Xms600m</arg>
-            <arg>-J-Xmn400m</arg>
+            <arg>-J-XX:C1MaxInlineSize=10</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -659,7 +654,14 @@
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <compilerArgs combine.children="append">
+              <compilerArgs combine.self="override">
+                <!-- A forked compiler gets Maven's own JVM options, which open javac to Error Prone. -->
+                <arg>-J-XX:VMOptionsFile=${root.dir}/.mvn/jvm.config</arg>
+                <arg>-J-Xms600m</arg>
+                <arg>-J-Xmn400m</arg>
+                <!-- exports objects to the optional annotations; ModulesTest checks the types in signatures. -->
+                <arg>-Xlint:all,-exports,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic</arg>
+                <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -688,18 +690,18 @@
       <properties>
         <target.dir>target/quick</target.dir>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-J${jvm.shortLived}</arg>
-              </compilerArgs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+    </profile>
+    <!-- Adds the short tests with the tag slow. A test that you name with -Dtest runs despite that tag. -->
+    <profile>
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>thorough</excludedGroups>
+      </properties>
     </profile>
     <!-- The tests that take too long for every build: those with the tag thorough, and no others. -->
     <profile>

@@ -46,6 +46,7 @@ class BoltDamageTest {
         file.close();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = 1)
     void changedBytesAreReadOrRefusedAndDoNothingElse(long seed) throws IOException {

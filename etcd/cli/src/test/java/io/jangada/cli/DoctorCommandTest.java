@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code jangada doctor} with real directories, ports, certificates and a member. Warnings about this machine's disk or limits may come. */
+@Tag("slow")
 class DoctorCommandTest {
     /** No disk is so slow that a force takes this election timeout. */
     private static final String PATIENT = "--election-timeout=50000";

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests three members through etcd's own command line. Each test runs against each member. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
+@Tag("slow")
 class EtcdctlIT {
     @SuppressWarnings("NullAway.Init") // Set in start().
     private Cluster cluster;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Djangada.etcdctl=PATH} records the transcript again with that program.
  */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Unix paths in URLs")
+@Tag("slow")
 class EtcdctlTranscriptTest {
     private static final Path RECORDED = Path
             .of("src/test/resources/io/jangada/cli/etcdctl.txt");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,6 +23,7 @@ class LauncherOptionsTest {
         launcher = new Launcher(folder);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"JANGADA_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS",
         "_JAVA_OPTIONS"})
@@ -33,6 +35,7 @@ class LauncherOptionsTest {
                 .containsEntry("ExitOnOutOfMemoryError", "false");
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"etcd, -Xms2g, MaxHeapSize, 2147483648", "etcd, -Xmx4g, UseG1GC, true",
         "etcd, -Xmx4g -Xmx0x20000000, UseSerialGC, true",

@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member, a user, a role and a key whose name has an escape sequence and a second line. */
+@Tag("slow")
 class OddNamesTest {
     private static final String ODD = "ann\u001b[31m\nsecond";
     private static final String ESCAPED = "ann\\u001b[31m\\nsecond";

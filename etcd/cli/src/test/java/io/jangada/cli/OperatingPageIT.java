@@ -123,7 +123,8 @@ class OperatingPageIT {
 
     /** One cluster goes through all that may happen to it. */
     @Test
-    @Runs({STARTING, CHECKING, LAGGING, HEALTH_CHECKS, LOGS, SLOW, DISKS, CHANGING, BACKUPS, MAJORITY,
+    @Runs({STARTING, CHECKING, LAGGING, HEALTH_CHECKS, LOGS, SLOW, DISKS, CHANGING, BACKUPS,
+        MAJORITY,
         RESTORING, FORCING, LOAD, SPACE})
     void clusterKeepsItsWritesThroughAllRecipes(TestInfo test) throws Exception {
         String start = command(STARTING, "jangada server --name m1");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The advice of docs/server/console.md about the pages of other sites. The requests are those that a browser sends for such a page. It sends a POST
  * with the type text/plain without asking first (Fetch standard: CORS-safelisted request-header).
  */
+@Tag("slow")
 class OtherSitesTest {
     private static final String OTHER = "Origin: http://other.example\r\n";
     private static final String MAY_READ = "access-control-allow-origin";

@@ -17,10 +17,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The small client confirms health, and leaves everything else to the command. */
+@Tag("slow")
 class QuickHealthTest {
     private static final Program.Result UNDECIDED = new Program.Result(75, "");
 

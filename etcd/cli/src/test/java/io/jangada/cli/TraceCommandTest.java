@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of {@code jangada trace} with a real member, to which every request is slow. */
+@Tag("slow")
 class TraceCommandTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.

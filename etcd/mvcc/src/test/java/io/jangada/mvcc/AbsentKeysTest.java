@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,7 @@ final class AbsentKeysTest {
         assertThat(put(10_000, 10_100)).isEqualTo(100);
     }
 
+    @Tag("slow")
     @Test
     void filterThatDeletedKeysHaveFilledIsReplaced() {
         for (int from = 0; from < 30_000; from += 1_000) {
@@ -80,6 +82,7 @@ final class AbsentKeysTest {
         assertThat(backend.gets - before).isLessThan(300);
     }
 
+    @Tag("slow")
     @Test
     void storeWithTooManyKeysForItsFilterIsNotScanned() {
         put(0, 25_000);
@@ -104,6 +107,7 @@ final class AbsentKeysTest {
     }
 
     /* The other store of the run has no filter. Tombstones, rollbacks and compactions must leave both with the same rows. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void storeWithAFilterAgreesWithTheModel(long seed) {

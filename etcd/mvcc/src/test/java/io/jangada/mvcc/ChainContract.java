@@ -37,6 +37,7 @@ public abstract class ChainContract {
      */
     protected abstract Backend restarted(Backend backend);
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void hotKeyIsReadAtEveryRevision(long seed) {

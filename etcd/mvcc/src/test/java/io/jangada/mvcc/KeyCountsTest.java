@@ -18,6 +18,7 @@ import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ final class KeyCountsTest {
     private final CountingBackend backend = new CountingBackend(new MemoryBackend());
 
     /* Surveys start and finish at random points between batches. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void countsAreExactWhateverIsWrittenMeanwhile(long seed) throws IOException {
@@ -153,6 +155,7 @@ final class KeyCountsTest {
     }
 
     /** The first survey counts a part of the table, and leaves the rest as an uncounted section. */
+    @Tag("slow")
     @Test
     void aSurveyReadsALimitedNumberOfRows() {
         try (MvccStore store = MvccStore.open(backend)) {
@@ -170,6 +173,7 @@ final class KeyCountsTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aSurveyDuringWhichTooMuchChangesIsMadeAgain() {
         try (MvccStore store = MvccStore.open(backend)) {
@@ -187,6 +191,7 @@ final class KeyCountsTest {
      * The start keys of sections stay in memory, so a survey does not split between keys with a
      * long common prefix.
      */
+    @Tag("slow")
     @Test
     void longKeysThatAreAlikeAreNotToldApart() {
         String prefix = "x".repeat(1_000);

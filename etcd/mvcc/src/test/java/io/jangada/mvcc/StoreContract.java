@@ -37,6 +37,7 @@ public abstract class StoreContract {
         return ByteString.copyFromUtf8(text);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"3,16777216,1", "7,0,3"})
     void randomOperationsMatchTheModel(long seed, long cacheBytesMax, int keyBytesMax) {

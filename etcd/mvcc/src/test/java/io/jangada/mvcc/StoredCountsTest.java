@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 final class StoredCountsTest {
     private static final int KEYS = (StoredCounts.SECTIONS_MIN + 1) * KeyCounts.SECTION_ROWS;
     private static final ByteString LARGE = ByteString.copyFrom(new byte[1 << 20]);

@@ -58,6 +58,7 @@ class DamagedStateTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void unreadableStateIsRebuiltAtTheStart() throws Exception {
         try (var cluster = new ThreeMembers(folder)) {

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests calls that a follower forwards to the leader. */
+@Tag("slow")
 class LeaderCallsTest {
     private static final int KEY_BYTES = 1_000_000;
     private static final int KEYS = 5;

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests ranges whose answers are larger than the part that a member holds in memory. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the tests.
+@Tag("slow")
 class LongRangeTest {
     private static final int KEYS = 120;
     private static final int VALUE_BYTES = 100_000;

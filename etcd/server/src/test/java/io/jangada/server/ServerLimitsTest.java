@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,7 @@ class ServerLimitsTest {
         assertThat(put("k", REQUEST_BYTES_MAX - 100)).isEqualTo(2);
     }
 
+    @Tag("slow")
     @Test
     void writeAboveTheQuotaIsRefused() {
         assertThatThrownBy(() -> {

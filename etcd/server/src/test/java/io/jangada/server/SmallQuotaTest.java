@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a quota far below the size of the memory buffer for rows. */
+@Tag("slow")
 final class SmallQuotaTest {
     private static final int QUOTA_BYTES = 300_000;
     private static final int VALUE_BYTES = 5_000;

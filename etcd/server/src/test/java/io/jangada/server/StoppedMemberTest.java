@@ -52,12 +52,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests backups of a stopped member. Its latest data may be in the state on disk or only in the log. */
+@Tag("slow")
 class StoppedMemberTest {
     private static final ByteString FIRST = ByteString.copyFromUtf8("first");
     private static final ByteString LAST = ByteString.copyFromUtf8("last");

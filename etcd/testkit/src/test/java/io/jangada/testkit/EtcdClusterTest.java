@@ -31,10 +31,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One cluster for all; what one test does to it is undone before the next. */
+@Tag("slow")
 class EtcdClusterTest {
     @RegisterExtension
     static final EtcdExtension ETCD = EtcdExtension.of(3);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many clusters start and stop in one JVM, and nothing of them stays. */
+@Tag("slow")
 class LeftoversTest {
     private static final int CLUSTERS = Integer.getInteger("jangada.clusters", 24);
     private static final Duration PATIENCE = Duration.ofMinutes(2);

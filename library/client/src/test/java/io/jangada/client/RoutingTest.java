@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The client finds groups, and follows them. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class RoutingTest {
     @TempDir
     Path directory;

@@ -20,6 +20,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * cause an exception, or make a member take back its term, vote or commit index. The test cannot
  * demand agreement, because forged messages can break it.
  */
+@Tag("slow")
 final class HostileClusterTest {
     private static final int STEPS = 30_000;
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * suspended while their clocks stand still. Clock rates differ within the allowed drift, and ticks
  * come late or in bursts. The network delays and loses messages, and cuts members off.
  */
+@Tag("slow")
 final class LeaseSimulationTest {
     private static final long TICK = 100;
     private static final long STEPS = 40_000;

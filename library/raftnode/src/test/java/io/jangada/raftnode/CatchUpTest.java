@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Entries leave memory, and come back from the disk for followers and state machines that lag. */
+@Tag("slow")
 final class CatchUpTest {
     private static final long MEMORY_BYTES = 1 << 20;
     private static final String LARGE = "x".repeat(10_000);

@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Member 1 begins a group alone. The user then adds members 2 and 3 to the initial members, and
  * starts all three.
  */
+@Tag("slow")
 class EditedMembersTest {
     private static final Duration WHILE = Duration.ofSeconds(5);
 

@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the advice in messages about group 1. Host 1 also has the only copy of another group, which must keep its write. */
+@Tag("slow")
 class GroupAdviceTest {
     private static final long OTHER = 9;
     private static final String JOIN_EMPTY = "start it with GroupStart.JOIN and an empty state";

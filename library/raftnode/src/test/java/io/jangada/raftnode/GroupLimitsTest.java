@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens at the bounds of {@link GroupLimits}. */
@@ -85,6 +86,7 @@ class GroupLimitsTest {
      * At each heartbeat, the leader asks again for entries that the follower's disk has not
      * written.
      */
+    @Tag("slow")
     @Test
     void answersThatWaitForADiskAreBounded() throws IOException {
         Cluster cluster = Cluster.of(3);

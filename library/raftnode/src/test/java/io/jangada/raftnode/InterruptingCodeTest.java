@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ final class InterruptingCodeTest {
     /** Whether the flag stays: the thread that starts a group is not shared. */
     private boolean isStarting;
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"", "StateMachine.apply", "StateMachine.applyConfChange",
         "StateMachine.snapshot", "StateMachine.restore", "StateSnapshot.at",

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Member 1 of three is real. The test plays member 2, sometimes as two processes. */
@@ -286,6 +287,7 @@ class IntroductionsTest {
         return ((Introduction) peer.messages.getLast()).report().known();
     }
 
+    @Tag("slow")
     @Test
     void peerThatDoesNotFitIntoTheRecordCausesNoWrites() throws Exception {
         introducePeers(cluster, 1, 100, MemberRecord.PEERS_MAX);
@@ -297,6 +299,7 @@ class IntroductionsTest {
         assertThat(forces).hasValue(0);
     }
 
+    @Tag("slow")
     @Test
     void removedPeerMakesRoomInTheRecord() throws Exception {
         Cluster three = Cluster.of(3, builder -> builder);

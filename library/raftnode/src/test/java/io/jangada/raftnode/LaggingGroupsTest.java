@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,6 +98,7 @@ final class LaggingGroupsTest {
         assertThat(led).allMatch(one -> one.node().status().firstIndex() > 2);
     }
 
+    @Tag("slow")
     @Test
     void groupsTakeTurnsAtACongestedLinkAndTheOtherPeerDoesNotWait() throws IOException {
         Cluster cluster = start(3);

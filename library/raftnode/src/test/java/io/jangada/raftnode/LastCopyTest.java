@@ -18,11 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host keeps data that may be the last copy. */
+@Tag("slow")
 class LastCopyTest {
     private static final Path SNAPSHOTS = Path.of("/member/snap");
     private static final Path LOG = Path.of("/member/wal");

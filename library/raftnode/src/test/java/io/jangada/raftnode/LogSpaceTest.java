@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ten busy groups share a log with one that cannot release its entries. */
+@Tag("slow")
 class LogSpaceTest {
     private static final long SEGMENT_BYTES = 1 << 16;
     private static final long LIMIT_BYTES = 16 * SEGMENT_BYTES;

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a recovery in place, connected hosts serve one generation, and the advice to the others loses no write: ADR 30. */
+@Tag("slow")
 class OneHistoryTest {
     private static final long GROUP = 1;
     private static final Path EXPORT = Path.of("/export");

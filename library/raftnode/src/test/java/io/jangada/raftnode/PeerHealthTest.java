@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +61,7 @@ class PeerHealthTest {
         assertThat(targets).containsExactly(3L);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"2, close", "3, close", "2, remove", "3, remove", "2, DISK_HANGS", "3, DISK_HANGS",
         "2, APPLY_BLOCKED", "3, APPLY_BLOCKED", "2, DISK_FULL", "3, DISK_FULL"})

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that have lost acknowledged data recover by themselves, and do no harm meanwhile. */
+@Tag("slow")
 class RejoinTest {
     private static final Path SEGMENT = Path.of("/member/wal/0000000000000001.wal");
     private static final Duration WHILE = Duration.ofSeconds(20);

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two groups on one host share its log: one writes all the time, the other one hardly ever. */
+@Tag("slow")
 final class SharedLogTest {
     private static final String LARGE = "x".repeat(10_000);
     private static final int SEGMENTS_MAX = 14;

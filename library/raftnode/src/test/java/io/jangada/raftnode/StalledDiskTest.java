@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * One of three members has a disk that hangs in one force, or is slow in each. A client keeps
  * proposing to the current leader.
  */
+@Tag("slow")
 class StalledDiskTest {
     private static final Duration HANG = Duration.ofSeconds(30);
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(5);

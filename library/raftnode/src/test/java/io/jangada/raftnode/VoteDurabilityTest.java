@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -98,6 +99,7 @@ class VoteDurabilityTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void nobodyIsElectedByVotesThatAreNotDurable() throws IOException {
         Cluster cluster = Cluster.of(3);

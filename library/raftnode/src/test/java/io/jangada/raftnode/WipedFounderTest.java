@@ -10,6 +10,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A group has moved from the hosts 1, 2, 3 to 1, 4, 5. Only 1 and 4 have its last write, and 4 and 5 are down. Then all founders get
  * new disks in turn. In virtual time.
  */
+@Tag("slow")
 class WipedFounderTest {
     private static final long STAYING = 1;
     private static final long MOVED = 2;

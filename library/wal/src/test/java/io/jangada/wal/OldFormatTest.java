@@ -167,6 +167,7 @@ class OldFormatTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void aCrashAtAnyOperationOfTheFirstStartLosesNothing(Found found) throws IOException {

@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A quiet group beside a busy one: the log copies the quiet one's records, and deletes the segments behind them. */
+@Tag("slow")
 class RewriteTest {
     private static final long QUIET = 1;
     private static final long BUSY = 2;

@@ -92,6 +92,7 @@ class SnapshotFaultTest {
         return state;
     }
 
+    @Tag("slow")
     @Test
     void whateverFailsTheNewestSnapshotStaysWhole() throws IOException {
         failEachCall(DiskError.KINDS);

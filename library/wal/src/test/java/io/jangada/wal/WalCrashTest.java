@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The machine crashes at every operation of a scripted run, with every pattern of lost sectors. */
+@Tag("slow")
 class WalCrashTest {
     private static final int ROUNDS = 30;
 

@@ -78,6 +78,7 @@ class WalDamageTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aFlippedBitIsFoundOrChangesNothing() throws IOException {
         flipBits(37);

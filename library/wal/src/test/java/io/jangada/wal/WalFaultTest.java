@@ -53,6 +53,7 @@ class WalFaultTest {
         return none.calls();
     }
 
+    @Tag("slow")
     @Test
     void whateverFailsNothingIsLostOrInvented() throws IOException {
         failEachCall(DiskError.KINDS);

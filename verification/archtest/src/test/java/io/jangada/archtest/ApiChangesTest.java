@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The comparison behind {@link ReleasedApiTest} finds each kind of change. */
+@Tag("slow")
 class ApiChangesTest {
     private static final Map<String, String> RELEASED = Map.of(
             "module-info.java",

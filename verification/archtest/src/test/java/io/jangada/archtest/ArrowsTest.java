@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks the allowed dependencies between modules and packages. Maven cannot, because its
  * dependencies are transitive.
  */
+@Tag("slow")
 class ArrowsTest {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern NAME = Pattern.compile("`([a-z0-9.]+)`");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CampaignScriptTest {
 
     /** Maven would report a success for a class that is gone, and would ignore a property that no test reads. */
+    @Tag("slow")
     @Test
     void eachCampaignNamesProgramsClassesAndPropertiesThatExist() throws Exception {
         NamedTests tests = NamedTests.read();

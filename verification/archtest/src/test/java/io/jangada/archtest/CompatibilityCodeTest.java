@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Only deprecated code may use Jangada's deprecated code. The compiler's warning is not enough: code can suppress it, and there is none
  * within one top-level class.
  */
+@Tag("slow")
 class CompatibilityCodeTest {
     @Test
     void liveCodeCallsNothingDeprecated() {

@@ -18,9 +18,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.WeakHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Law 1: the core is a pure function of its inputs. Node, which has the queues, is not part of it. */
+@Tag("slow")
 class CoreIsPureTest {
     private static final String[] CORE = {
         "io.jangada.raft",

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** docs/reference/deletions.md lists each method that deletes stored data, and each class that advises the user to. */
+@Tag("slow")
 class DeletionsPageTest {
     private static final Pattern PRODUCT = Pattern.compile(
             "io.jangada.(wal(?!.disk)|raftnode|network|client|mvcc|server|remote|cli)(\\..*)?");

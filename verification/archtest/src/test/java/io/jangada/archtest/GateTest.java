@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code .ci/run} in a small repository, in which stubs stand in for the stages. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
+@Tag("slow")
 class GateTest {
     private static final List<String> SUITES = List.of("tlc", "program", "moves", "backups",
             "older-upgrades",
@@ -75,7 +77,7 @@ class GateTest {
         String output = gate().success();
 
         assertThat(leftOut(output)).isEqualTo(SUITES);
-        assertThat(output).contains("ran .ci/scripts", "/jdk: mvn -B -ntp verify -Plint",
+        assertThat(output).contains("ran .ci/scripts", "/jdk: mvn -B -ntp verify -Plint,slow,",
                 "-Plint,thorough -Dgroups=" + ALWAYS + " ")
                 .doesNotContain("ran .ci/examples", "ran fresh-seeds");
     }
@@ -176,7 +178,7 @@ class GateTest {
         assertThat(tests.find(Pattern.compile("(?<=@Tag\\(\")[^\"]+")).stream()
                 .map(found -> found.substring(found.indexOf(' ') + 1)).distinct())
                 .containsExactlyInAnyOrderElementsOf(Stream
-                        .concat(Stream.of("thorough"),
+                        .concat(Stream.of("slow", "thorough"),
                                 SUITES.subList(0, SUITES.size() - 1).stream())
                         .toList());
     }

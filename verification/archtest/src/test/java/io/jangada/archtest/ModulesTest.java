@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** The library on the module path. */
+@Tag("slow")
 class ModulesTest {
     static final Set<String> MODULES = ModulePath.MODULES;
     /** The server may be on the class path, so every program sees these. */

@@ -15,11 +15,13 @@ import io.jangada.raftnode.EventLoop;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Events are the only way into a group, and effects the only way from a part to the core (ADR 35). */
+@Tag("slow")
 class OneInboxTest {
     static final List<String> PARTS = List.of("proposals", "reads", "log", "snapshots",
             "membership", "leadership", "recovery");

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** The generated parts of the manual match the code. With {@code -Djangada.generate}, these tests write them. */
+@Tag("slow")
 class ReferenceTest {
     private static final String BEGIN = "<!-- Generated from the code by verification/reference. Do not edit this part. -->\n\n";
     private static final String END = "\n\n<!-- End of the generated part. -->";

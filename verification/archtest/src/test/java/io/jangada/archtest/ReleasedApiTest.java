@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs that were written against the jars of any release still compile and link. */
+@Tag("slow")
 class ReleasedApiTest {
     private static final Path KEPT = Path.of(System.getProperty("compat.dir",
             Checkout.ROOT.resolveSibling("shared/compat").toString()));

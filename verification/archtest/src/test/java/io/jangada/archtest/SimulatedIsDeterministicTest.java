@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Law 2: what the simulator runs has no time, thread or chance but those it is given. Only the classes named here may,
  * each of which the simulator replaces.
  */
+@Tag("slow")
 class SimulatedIsDeterministicTest {
     private static final List<String> SIMULATED = List.of("raft", "wal", "raftnode", "mvcc",
             "server.apply", "server.lease", "server.member", "simulation");

@@ -19,9 +19,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tables of threads in docs/reference/threads.md: who makes them, and on which of them a call may block in the system. */
+@Tag("slow")
 class ThreadsTest {
     private static final String[] OF_A_MEMBER = {"io.jangada.server..", "io.jangada.raftnode..",
         "io.jangada.network..", "io.jangada.mvcc..", "io.jangada.client.."};

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** docs/server/troubleshooting.md quotes messages as the program prints them. */
+@Tag("slow")
 class TroubleshootingPageTest {
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
     /** Matches the places where a message continues with a value, or with the text of its cause. */

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ class TraceFileTest {
         assertThat(ConformanceRunner.run(folder.resolve("none.txt")).failure()).isPresent();
     }
 
+    @Tag("slow")
     @Test
     void errorsAndSilence() throws IOException {
         String text = """

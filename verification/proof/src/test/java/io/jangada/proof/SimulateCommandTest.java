@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulateCommandTest {
     private record Ended(int code, String out, String err) {}
 
+    @Tag("slow")
     @Test
     void figuresAreReportedWhenAllSeedsPass() {
         Ended ended = run("--seed", "1", "--seeds", "2", "--time", "2s", "--faults", "none",
@@ -20,6 +22,7 @@ class SimulateCommandTest {
         assertThat(ended.code()).isZero();
     }
 
+    @Tag("slow")
     @Test
     void newSeedIsPrinted() {
         assertThat(run("--time", "1s", "--faults", "none").out()).containsPattern(

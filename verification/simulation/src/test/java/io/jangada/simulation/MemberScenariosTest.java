@@ -33,12 +33,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Bugs that the simulator has found in members, each as a script. A patch in {@code src/regressions} puts each bug back, and the command
  * {@code regressions} checks that its script then fails.
  */
+@Tag("slow")
 class MemberScenariosTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
 

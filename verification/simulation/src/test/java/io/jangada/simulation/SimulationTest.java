@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * test runs {@code -Djangada.seeds} seeds, beginning with {@code -Djangada.seed}. A bug that a seed finds gets a script in
  * {@link MemberScenariosTest} or {@link SimulatorScenariosTest}.
  */
+@Tag("slow")
 class SimulationTest {
     private static final long FIRST_SEED = Long.getLong("jangada.seed", 3);
     private static final int SEEDS = Integer.getInteger("jangada.seeds", 30);

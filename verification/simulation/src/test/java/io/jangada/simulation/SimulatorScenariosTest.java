@@ -56,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -203,6 +204,7 @@ class SimulatorScenariosTest {
      * A founder of a shard starts late, and the shard moves away from it before it has stored an entry. Its peers then tell it that the
      * group exists without it, and it rightly stops that group. The simulator must accept this, and destroy the group's data there.
      */
+    @Tag("slow")
     @Test
     void shardMovesAwayFromAFounderWithoutEntries() {
         runShards(world -> {
@@ -351,6 +353,7 @@ class SimulatorScenariosTest {
      * forced. The simulator must not give it less memory than the state allows for an entry. A quarter of the forced members get a low
      * limit, so the script forces the same directory many times.
      */
+    @Tag("slow")
     @Test
     void forcedMemberHasTheMemoryThatItsStateAllows() {
         run(1, world -> {
@@ -586,6 +589,7 @@ class SimulatorScenariosTest {
      * A shard leaves a host, and moves back in the same term. The host has destroyed its log, so it rightly gets a snapshot. The simulator
      * must not expect the leader to keep the entries after its old acknowledgement.
      */
+    @Tag("slow")
     @Test
     void shardThatMovesBackMayNeedASnapshot() {
         Predicate<Scenario> cutsForMemory = one -> one.options()

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -35,6 +36,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
 /** Tests how opening a database, or refusing to open it, affects its files. */
+@Tag("slow")
 final class DatabaseDirectoryTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the written data or throw a {@link CorruptBackendException}. {@code -Djangada.trials=N} sets the
  * number of trials, and {@code -Djangada.seed=N} the first seed.
  */
+@Tag("slow")
 final class RocksDamageTest {
     private static final int TRIALS = Integer.getInteger("jangada.trials", 60);
     private static final long SEED = Long.getLong("jangada.seed", 1);

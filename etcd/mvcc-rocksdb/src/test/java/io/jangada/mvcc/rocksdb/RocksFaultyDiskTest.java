@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** RocksDB on a disk that fails under it. */
+@Tag("slow")
 final class RocksFaultyDiskTest {
     private static final int VALUE_BYTES = 64 << 10;
     private static final RocksLimits SMALL = new RocksLimits(1 << 20, 1 << 20, 16, 2, 1 << 20);

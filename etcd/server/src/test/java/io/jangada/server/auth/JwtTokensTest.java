@@ -80,6 +80,7 @@ final class JwtTokensTest {
         assertThat(checks.resolve(token, 9)).isEqualTo(known("u", 7));
     }
 
+    @Tag("slow")
     @Test
     void tokenSignedByAnotherKeyIsUnknown() throws Exception {
         String other = open("RS256", pair("RSA")).give("u", 7).orElseThrow();

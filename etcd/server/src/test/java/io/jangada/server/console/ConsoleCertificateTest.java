@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when a client's certificate names the user of a request over HTTP. */
+@Tag("slow")
 class ConsoleCertificateTest {
     private static final String FLAG = "--console-cert-auth";
     private static final String OWN_PAGE = "Sec-Fetch-Site: same-origin";

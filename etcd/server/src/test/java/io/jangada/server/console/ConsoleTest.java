@@ -28,10 +28,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the data that the console's page gets from a member, over real sockets. */
+@Tag("slow")
 class ConsoleTest {
     private final HttpClient client = HttpClient.newHttpClient();
     @TempDir

@@ -25,10 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members that find each other through a registry, which is another member in this process. */
+@Tag("slow")
 class RegistryTest {
     private static final String SIZE = "/_etcd/registry/token/_config/size";
     private static final String MEMBERS = "/_etcd/registry/token/members/";

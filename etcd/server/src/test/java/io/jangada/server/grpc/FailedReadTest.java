@@ -33,9 +33,11 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that calls fail with an error if the store cannot be read, in virtual time. */
+@Tag("slow")
 class FailedReadTest {
     private final VirtualMember virtual = new VirtualMember();
     private final MvccStore store = MvccStore.open(new MemoryBackend());

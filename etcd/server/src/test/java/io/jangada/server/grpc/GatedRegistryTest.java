@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests clients that connect before the member is ready. */
@@ -114,6 +115,7 @@ class GatedRegistryTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void waitingCallIsServedOnceTheMemberIsReady() throws Exception {
         var early = put("a");

@@ -14,6 +14,7 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.error.EtcdError;
 import java.util.Collections;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KvCheckTest {
@@ -88,6 +89,7 @@ class KvCheckTest {
     }
 
     /** A comparison of each operation with each other one would take minutes. */
+    @Tag("slow")
     @Test
     void manyOperationsAreCheckedQuickly() {
         int count = 50_000;

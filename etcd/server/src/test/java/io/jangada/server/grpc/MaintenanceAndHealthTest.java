@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the methods for operators and health probes, at one member. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set in start().
+@Tag("slow")
 class MaintenanceAndHealthTest {
     private OneMember member;
     private MaintenanceGrpc.MaintenanceBlockingStub maintenance;

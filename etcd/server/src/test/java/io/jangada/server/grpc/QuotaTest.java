@@ -39,9 +39,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the quota counts, in new and in upgraded clusters. The member 1 runs in virtual time; the test plays the member 2. */
+@Tag("slow")
 class QuotaTest {
     private static final int QUOTA_BYTES = 200_000;
     private static final int VALUE_BYTES = 5_000;

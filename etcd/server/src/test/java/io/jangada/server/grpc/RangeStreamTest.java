@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests ranges that are sent in parts, and compares them with the same ranges in one answer. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set in start().
+@Tag("slow")
 class RangeStreamTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final int KEYS = 200;

@@ -27,11 +27,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Writes behind the scheduler, in virtual time. */
+@Tag("slow")
 class ScheduledWritesTest {
     private static final int IN_FLIGHT = 1_024;
     private static final PutRequest PUT = AppliedLog.put("key", 1, 0).getPut();

@@ -42,12 +42,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a member behind proxies that speak only HTTP/2. */
+@Tag("slow")
 class Http2RequestsTest {
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1,
             NioIoHandler.newFactory());

@@ -15,9 +15,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how leaders store, follow and remove the checkpoints of leases, in virtual time. */
+@Tag("slow")
 class CheckpointsTest {
     private static final long LEASE = 7;
     private static final long TTL = 40;

@@ -7,9 +7,11 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.apply.Applier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The time of leases in a standby, in virtual time. */
+@Tag("slow")
 class StandbyLeasesTest {
     @Test
     void aLeaseOutlastsTheStandbyAndThenHasItsFullTime() throws Exception {

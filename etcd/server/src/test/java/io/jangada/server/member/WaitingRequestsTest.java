@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member whose two peers never start, so that its requests wait for a leader. In virtual time. */
+@Tag("slow")
 class WaitingRequestsTest {
     private static final int WAITING_MAX = 65_536;
     private static final InternalRaftRequest PUT = InternalRaftRequest.newBuilder()

@@ -35,10 +35,12 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member counts what it does. */
+@Tag("slow")
 class ServedMetricsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final String FSYNCS = "etcd_disk_wal_fsync_duration_seconds_count ";

@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -171,6 +172,7 @@ class EventTurnsTest {
         assertThat(used(Lane.OPEN_CALLS)).isZero();
     }
 
+    @Tag("slow")
     @Test
     void streamWithTooManyWatchersIsEndedAndOthersStay() {
         Watcher modest = new Peer().watch("a");
@@ -186,6 +188,7 @@ class EventTurnsTest {
         modest.assertComplete();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void randomLoadLosesNoEventAndNoTurn(long seed) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests watchers whose clients do not read. */
+@Tag("slow")
 class StalledWatchersTest {
     private static final int VALUE_BYTES = 200_000;
     private static final ByteString KEY = ByteString.copyFromUtf8("key");

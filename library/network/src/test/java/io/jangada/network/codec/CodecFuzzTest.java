@@ -36,6 +36,7 @@ class CodecFuzzTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = 4)
     void mutatedMessagesAreMessagesOrRefusals(long seed) {

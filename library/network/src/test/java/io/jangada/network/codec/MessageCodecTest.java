@@ -148,6 +148,7 @@ class MessageCodecTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = 1)
     void damagedBytesNeverThrowAnythingElse(long seed) {
@@ -172,6 +173,7 @@ class MessageCodecTest {
         damagedBytesNeverThrowAnythingElse(seed);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = 5)
     void randomBytesNeverThrowAnythingElse(long seed) {

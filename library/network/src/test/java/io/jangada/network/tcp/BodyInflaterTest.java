@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ class BodyInflaterTest {
         inflater.close();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void inflatingRestoresADeflatedBody(long seed) throws ProtocolException {
@@ -74,6 +76,7 @@ class BodyInflaterTest {
                 .isInstanceOf(ProtocolException.class);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {4, 5, 6})
     void damagedBytesAreABodyOrARefusal(long seed) {

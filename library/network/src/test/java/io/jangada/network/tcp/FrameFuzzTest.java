@@ -30,6 +30,7 @@ class FrameFuzzTest {
      */
     private record Outcome(List<String> frames, String reason) {}
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = 1)
     void framesComeWholeHoweverTheyAreCut(long seed) {
@@ -129,6 +130,7 @@ class FrameFuzzTest {
         channel.finishAndReleaseAll();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {10, 11, 12})
     void introductionsAreIntroductionsOrRefusals(long seed) throws ProtocolException {

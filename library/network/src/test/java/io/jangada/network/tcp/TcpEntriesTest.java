@@ -19,9 +19,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The connection for appends and proposals, beside the one for other messages. */
+@Tag("slow")
 class TcpEntriesTest {
     private static final int GROUPS = 200;
 

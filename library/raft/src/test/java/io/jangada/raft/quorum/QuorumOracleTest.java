@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.function.LongPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * index is committed if a majority of each half has it. A vote is decided if the missing answers
  * cannot change it.
  */
+@Tag("slow")
 class QuorumOracleTest {
     private static final int IDS = 5;
     private static final int SUBSETS = 1 << IDS;

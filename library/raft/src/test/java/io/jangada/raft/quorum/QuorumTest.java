@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Random;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the quorum calculations with an oracle that simply counts. */
@@ -34,6 +35,7 @@ final class QuorumTest {
         return 0;
     }
 
+    @Tag("slow")
     @Test
     void committedIndexIsTheHighestThatAMajorityHasReached() {
         var random = new Random(SEED);

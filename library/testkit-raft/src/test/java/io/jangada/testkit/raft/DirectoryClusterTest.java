@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cluster checks a {@link DirectoryState} like any other. */
@@ -37,6 +38,7 @@ class DirectoryClusterTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void savesAreOnTheVirtualDisks() {
         try (RaftCluster<Long, Sum> sums = RaftCluster.start(3, 1, Sum::new,

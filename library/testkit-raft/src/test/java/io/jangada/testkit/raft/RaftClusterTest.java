@@ -25,6 +25,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RaftClusterTest {
 
     /** The embedding guide's counter. */

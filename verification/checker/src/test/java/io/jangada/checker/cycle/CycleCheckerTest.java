@@ -19,6 +19,7 @@ import io.jangada.checker.revision.RevisionChecker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CycleCheckerTest {
@@ -33,6 +34,7 @@ class CycleCheckerTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aHistoryWithACycleAlsoFailsTheCheckOfRevisions() {
         int cycles = 0;

@@ -17,6 +17,7 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HistoryJsonTest {
     private static final String HEAD = "{\"format\":\"jangada-history\",\"version\":1,\"revision\":1}\n";
 
+    @Tag("slow")
     @Test
     void readsWhatItWrites() throws Exception {
         for (long seed = 1; seed <= 100; seed++) {

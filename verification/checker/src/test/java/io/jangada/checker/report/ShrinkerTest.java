@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
     private static final int CHECKS_MAX = 10_000;
 
+    @Tag("slow")
     @Test
     void shrinkingKeepsTheVeryViolation() {
         long before = 0;

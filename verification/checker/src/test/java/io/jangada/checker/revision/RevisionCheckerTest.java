@@ -7,9 +7,11 @@ import io.jangada.checker.Verdict;
 import io.jangada.checker.history.History;
 import io.jangada.checker.reference.Scenario;
 import io.jangada.checker.reference.Simulation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Correct histories pass. */
+@Tag("slow")
 class RevisionCheckerTest {
     private static final int SEEDS = 400;
 

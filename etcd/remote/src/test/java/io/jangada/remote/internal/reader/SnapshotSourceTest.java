@@ -10,8 +10,10 @@ import io.jangada.server.apply.internal.Fences;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SnapshotSourceTest {
     @AutoClose
     private final ScriptedMember leader = new ScriptedMember(1);

@@ -69,6 +69,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports directories whose log has entries that the database lacks. The expected results are those of etcd 3.7.1's source. */
+@Tag("slow")
 class EtcdEntriesTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final String LEARNER = ",\"isLearner\":true";

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a cluster that grows from one member and shrinks again, in this process. */
+@Tag("slow")
 class JoiningTest {
     private static final TcpLimits PATIENT = TcpLimits.DEFAULTS
             .withTimes(new TcpLimits.Times(60_000, 60_000, 60_000, 20, 1_000, 60_000));

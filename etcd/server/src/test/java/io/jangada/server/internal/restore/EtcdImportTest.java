@@ -53,6 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the import of etcd's data. etcd 3.7.1 wrote the directories, and the expected hashes are its own. */
+@Tag("slow")
 class EtcdImportTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     /** The offset of the last entry, a put, in the log of the killed member. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class EtcdRollbackTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.

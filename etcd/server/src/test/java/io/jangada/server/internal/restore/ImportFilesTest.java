@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the import of etcd's data makes and moves its files. */
+@Tag("slow")
 class ImportFilesTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
