@@ -589,6 +589,7 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
+            <arg>-Xlint:-requires-transitive-automatic</arg>
             <arg>-J${jvm.shortLived}</arg>
             <arg>-J-Xms600m</arg>
             <arg>-J-XX:C1MaxInlineSize=10</arg>
