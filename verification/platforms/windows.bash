@@ -44,7 +44,7 @@ prepare() {
 check_module() {
   local log=$logs/${1##*/}.log classes exit_code=0
   mapfile -t classes < <(awk -v module="$1" '$1 == module { print "--select-class=io.jangada." $2 }' "$here/windows-tests.txt")
-  timeout 30m env -C "$root/$1" wine-stable "$cache/windows-jdk/bin/java.exe" -ea -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+  timeout 30m env -C "$root/$1" wine-stable "$cache/windows-jdk/bin/java.exe" -ea -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-PrintWarnings \
     "@Z:$work/arguments" org.junit.platform.console.ConsoleLauncher execute --disable-ansi-colors --details-theme=ascii \
     --fail-if-no-tests --exclude-tag=thorough "${classes[@]}" 2>&1 | tr -d '\r' >"$log" || exit_code=$?
   echo "$1: $(grep -aoE '[0-9]+ tests (successful|failed|skipped|aborted)' "$log" | paste -sd , | sed 's/ tests//g; s/,/, /g')"
