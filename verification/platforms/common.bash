@@ -15,7 +15,9 @@ quietly() {
 # build MODULES ARGUMENT...: builds into target/quick of each module.
 build() {
   echo "building $1"
-  quietly env -C "$root" mvn -B -Pquick -Dspotless.check.skip -Dassembly.skipAssembly -am -pl "$@"
+  local jdk
+  jdk=$(cd "$root" && home=$root && . etcd/cli/src/main/dist/lib/find-java.bash && find_java && echo "$java_home")
+  quietly env -C "$root" "JAVA_HOME=$jdk" mvn -B -Pquick -Dassembly.skipAssembly -am -pl "$@"
 }
 
 # Prints the Debian mirror that this machine's apt uses.
