@@ -37,7 +37,7 @@ start() {
 }
 
 client() {
-  dist/bin/jangada "$@" --dial-timeout 2m --command-timeout 2m
+  dist/bin/jangada "$@" --dial-timeout 2m --command-timeout 2m --keepalive-timeout 2m
 }
 
 check() {

@@ -17,7 +17,7 @@ build() {
   echo "building $1"
   local jdk
   jdk=$(cd "$root" && home=$root && . etcd/cli/src/main/dist/lib/find-java.bash && find_java && echo "$java_home")
-  quietly env -C "$root" "JAVA_HOME=$jdk" mvn -B -Pquick -Dassembly.skipAssembly -am -pl "$@"
+  quietly env -C "$root" "JAVA_HOME=$jdk" mvn -B -Pquick -am -pl "$@"
 }
 
 # Prints the Debian mirror that this machine's apt uses.
