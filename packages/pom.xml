@@ -42,6 +42,8 @@
   </dependencies>
 
   <build>
+    <!-- Jib needs this directory in every profile. It stays empty; src/main/prepare creates it. -->
+    <outputDirectory>${project.build.directory}/classes</outputDirectory>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
