@@ -185,7 +185,7 @@ spec:
                     app.kubernetes.io/instance: "jangada"
       containers:
         - name: jangada
-          image: "jangada:0.5.0-SNAPSHOT"
+          image: "jangada:0.6.0-SNAPSHOT"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -315,7 +315,7 @@ spec:
             - --peer-url=http://jangada-4.jangada-members.default.svc.cluster.local:2380
             - --peer-url=http://jangada-5.jangada-members.default.svc.cluster.local:2380
             - --peer-url=http://jangada-6.jangada-members.default.svc.cluster.local:2380
-          image: "jangada:0.5.0-SNAPSHOT"
+          image: "jangada:0.6.0-SNAPSHOT"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
