@@ -87,7 +87,7 @@ class IntroductionsTest {
             Map<Long, EntryId> durable) {
         return new Introduction(
                 new Report(self, follows, Run.NONE, asks, durable, Map.of()), List.of(), 1,
-                GroupSet.NONE, 0, Skips.NONE, true, false, false, Stalls.NONE, false)
+                GroupSet.NONE, 0, Skips.NONE, true, false, false, Stalls.NONE, false, 0)
                 .encode();
     }
 

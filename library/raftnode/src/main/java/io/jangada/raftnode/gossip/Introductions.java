@@ -18,6 +18,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.state.Groups;
+import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -201,7 +202,7 @@ public final class Introductions {
         peers.send(peer,
                 new Introduction(report, addresses, versions.own(), fullDisks, clocks.ownMillis(),
                         skips.ownFor(peer), lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(),
-                        true, peers.stalls(self), true));
+                        true, peers.stalls(self), true, ProtocolVersion.CURRENT.number()));
     }
 
     /** Handles the introduction of {@code peer}. The network's thread calls this before it delivers the connection's next message. */

@@ -17,6 +17,7 @@ import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.raftnode.wire.internal.MessageTable;
 import io.jangada.raftnode.wire.internal.MessageTable.Kind;
+import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,16 +97,23 @@ public sealed interface PeerMessage {
      * @param knowsManyGroups whether the sender handles the messages of version 3; false before that version
      * @param stalls the sender's parts that make no progress; since version 4
      * @param takesChanges whether the sender handles {@link ChangeWanted}; false before version 5
+     * @param protocolVersion the {@linkplain ProtocolVersion#number number} of the sender's version; 0 before version 6
      */
     record Introduction(Report report, List<HostPort> addresses, int programVersion,
             GroupSet fullDisks, long wallMillis, Skips skips, boolean keepsUp, boolean isLazy,
-            boolean knowsManyGroups, Stalls stalls, boolean takesChanges) implements PeerMessage {
+            boolean knowsManyGroups, Stalls stalls, boolean takesChanges,
+            int protocolVersion) implements PeerMessage {
 
         /** The addresses are encoded as a list of one member. The receiver ignores that member's ID. */
         private static final long UNUSED_ID = 1;
 
         public Introduction {
             addresses = List.copyOf(addresses);
+        }
+
+        /** Whether the sender handles {@code version}, which must be 6 or later. */
+        public boolean knows(ProtocolVersion version) {
+            return protocolVersion >= version.number();
         }
 
         @Override
@@ -130,6 +138,9 @@ public sealed interface PeerMessage {
             } else if (stalls.any()) {
                 stalls.write(out);
             }
+            if (protocolVersion != 0) {
+                out.int32(protocolVersion);
+            }
         }
 
         private static Introduction read(FieldReader in) {
@@ -150,7 +161,8 @@ public sealed interface PeerMessage {
             Stalls stalls = in.hasMore() ? Stalls.read(in) : Stalls.NONE;
             return new Introduction(new Report(run, follows, known, asks, durable, losses),
                     addresses, programVersion, fullDisks, wallMillis, skips, keepsUp, isLazy,
-                    knowsManyGroups, stalls, in.hasMore() && in.flag());
+                    knowsManyGroups, stalls, in.hasMore() && in.flag(),
+                    in.hasMore() ? in.int32() : 0);
         }
 
         private static List<HostPort> readAddresses(FieldReader in) {

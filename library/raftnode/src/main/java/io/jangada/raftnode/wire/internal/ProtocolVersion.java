@@ -2,8 +2,8 @@
 package io.jangada.raftnode.wire.internal;
 
 /**
- * The versions of the messages between members: one for each release that added a kind or a field. Members do not send this version, because
- * a receiver ignores the tags and the last fields that it does not know. It tells you which releases ignore a message.
+ * The versions of the messages between members: one for each release that added a kind or a field. A receiver ignores the tags and the last fields
+ * that it does not know. Since version 6, an introduction names the sender's version.
  */
 public enum ProtocolVersion {
     /** Release ebb6afad. */
@@ -14,6 +14,16 @@ public enum ProtocolVersion {
     V3,
     /** Release 3589b6a5. */
     V4,
-    /** The release after 3589b6a5. */
-    V5
+    /** Release 1b93f9d3. */
+    V5,
+    /** The release after 1b93f9d3. */
+    V6;
+
+    /** The version of this release. */
+    public static final ProtocolVersion CURRENT = V6;
+
+    /** The version's number on the wire. */
+    public int number() {
+        return Integer.parseInt(name().substring(1));
+    }
 }

@@ -55,7 +55,7 @@ class PeerMessageTest {
     /** The kinds to which a later version can add fields. */
     private static final List<PeerMessage> EXTENSIBLE = List.of(new Introduction(REPORT, ADDRESSES,
             3, GroupSet.NONE, 0, Skips.NONE, true, true, true,
-            new Stalls(true, false, GroupSet.of(Set.of(7L))), true),
+            new Stalls(true, false, GroupSet.of(Set.of(7L))), true, 6),
             new PeerMessage.ChangeWanted(-5, 7,
                     new VoterChange(VoterChange.Verb.MOVE, 3, 4, ADDRESSES, Duration.ofSeconds(9))),
             RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
@@ -148,7 +148,7 @@ class PeerMessageTest {
     void takesChangesFollowsStallsThatAreWrittenInFull() {
         assertEncoding(
                 new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, true, true,
-                        true, Stalls.NONE, true),
+                        true, Stalls.NONE, true, 0),
                 introductionWith(Stalls.NONE).encode().concat(hex("0000" + "0000000000" + "01")));
     }
 
@@ -164,7 +164,7 @@ class PeerMessageTest {
 
     private static Introduction introductionWith(Stalls stalls) {
         return new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, true, true,
-                true, stalls, false);
+                true, stalls, false, 0);
     }
 
     @Test
@@ -173,7 +173,7 @@ class PeerMessageTest {
                 .contains(introduction(false, false));
         assertThat(PeerMessage.decode(sample(V1, "introduction"))).contains(
                 new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0, Skips.NONE, false, false,
-                        false, Stalls.NONE, false));
+                        false, Stalls.NONE, false, 0));
     }
 
     @Test
@@ -347,7 +347,7 @@ class PeerMessageTest {
         Skips skips = new Skips(Map.of(1L, Set.of(new EntryId(2, 1), new EntryId(1, 9))),
                 Set.of(7L));
         return new Introduction(REPORT, ADDRESSES, 3, GroupSet.of(Set.of(4L)), 1234, skips, keepsUp,
-                isLazy, isLazy, Stalls.NONE, false);
+                isLazy, isLazy, Stalls.NONE, false, 0);
     }
 
     /** An introduction with every field filled for so many groups. */
@@ -361,7 +361,7 @@ class PeerMessageTest {
                         byGroup(groups, new Report.Loss(1, true))),
                 List.of(new HostPort("h".repeat(255), 65_535)), 1, all, 1,
                 new Skips(skipped, skipped.keySet()), true, true, true,
-                stallsOf(Stalls.GROUPS_MAX), true);
+                stallsOf(Stalls.GROUPS_MAX), true, 6);
     }
 
     private static Report report(GroupSet asks, Map<Long, EntryId> durable,
