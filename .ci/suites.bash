@@ -1,5 +1,5 @@
-# shellcheck shell=bash disable=SC2034 # .ci/run uses these lists.
-# The suites that the gate may leave out, and the record of the last commit on which everything passed.
+# shellcheck shell=bash disable=SC2034,SC2154 # .ci/run uses these lists, and sets tested_commit.
+# The suites that the gate may leave out, and the record of the last commit on which each one passed.
 
 # The tests of these suites have the suite's name as a tag. A thorough test without such a tag always runs.
 tagged_suites=(tlc program moves backups older-upgrades)
@@ -34,14 +34,15 @@ own_files() {
   esac
 }
 
-recorded_commit() { grep -sv '^#' .ci/passed || true; }
+# Prints the last commit on which the suite $1 passed, if there is one.
+recorded_commit() { [ ! -e .ci/passed ] || awk -v suite="$1" '$1 == suite { print $2 }' .ci/passed; }
 
 # Prints why the suite $1 must run. Prints nothing if the gate may leave it out.
 reason_to_run() {
   local commit files changed
-  commit=$(recorded_commit)
+  commit=$(recorded_commit "$1")
   if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
-    echo ".ci/passed names no commit of this clone"
+    echo ".ci/passed names no commit of this clone for it"
     return
   fi
   read -ra files < <(own_files "$1")
@@ -57,28 +58,32 @@ clean_commit() {
   [ -n "$(git status --porcelain -- . ':!.ci/passed')" ] || git rev-parse HEAD
 }
 
-# Forgets that the parts $@ have passed on this commit, since they may fail now.
-begin_record() {
+# Takes back the passes of the parts $@ on the tested commit. They are about to run again, and may fail or be interrupted.
+forget_passes() {
   local part
-  tested_commit=$(clean_commit)
+  [ -n "$tested_commit" ] || return 0
   for part in "$@"; do
-    rm -f "target/gate/passed/$tested_commit/$part"
+    [ "$(recorded_commit "$part")" != "$tested_commit" ] || write_record "$part" ""
   done
 }
 
-# Notes that the parts $@ have passed, unless the tree has changed meanwhile.
-record() {
+# Records that the suites among the parts $@ have passed, unless the tree has changed meanwhile.
+record_passes() {
+  local part
   [ -n "$tested_commit" ] && [ "$tested_commit" = "$(clean_commit)" ] || return 0
-  mkdir -p "target/gate/passed/$tested_commit"
-  (cd "target/gate/passed/$tested_commit" && touch "$@")
+  for part in "$@"; do
+    among "$part" "${suites[@]}" || continue
+    write_record "$part" "$tested_commit"
+    echo "run: $part has passed on ${tested_commit:0:8}; commit .ci/passed"
+  done
 }
 
-# Writes .ci/passed if all parts $@ have passed on this commit, in one run or in several.
-end_record() {
-  local part
-  for part in "$@"; do
-    [ -n "$tested_commit" ] && [ -e "target/gate/passed/$tested_commit/$part" ] || return 0
+# write_record SUITE COMMIT replaces the suite's line. An empty COMMIT removes it.
+write_record() {
+  local suite commit lines=("# For each suite of .ci/run, the last commit on which it passed. The gate writes this file.")
+  for suite in "${suites[@]}"; do
+    if [ "$suite" = "$1" ]; then commit=$2; else commit=$(recorded_commit "$suite"); fi
+    [ -z "$commit" ] || lines+=("$suite $commit")
   done
-  printf '# The last commit on which all parts of .ci/run passed. The gate writes this file.\n%s\n' "$tested_commit" >.ci/passed
-  echo "run: all parts have passed on ${tested_commit:0:8}; commit .ci/passed"
+  printf '%s\n' "${lines[@]}" >.ci/passed
 }

@@ -30,6 +30,7 @@ class GateTest {
             for i in $(seq 25); do
               echo "[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: $i.25 s -- in a.Test$i"
             done
+            [ ! -e target/meanwhile ] || . target/meanwhile
             [ ! -e target/fail ] || {
               echo "[ERROR] Tests run: 1, Failures: 1, Errors: 0, Skipped: 0, Time elapsed: 1,204 s <<< FAILURE! -- in a.BadIT"
               exit 1
@@ -61,7 +62,7 @@ class GateTest {
     void withoutARecordNoSuiteIsLeftOut() throws Exception {
         assertThat(leftOut(gate().success())).isEmpty();
 
-        shell("echo 1111111111111111111111111111111111111111 >.ci/passed");
+        shell("echo tlc 1111111111111111111111111111111111111111 >.ci/passed");
         assertThat(gate().success()).contains("ran .ci/examples",
                 "-Plint,thorough,packages,browser",
                 "-Dgroups=tlc|program|moves|backups|older-upgrades|" + ALWAYS
@@ -92,42 +93,65 @@ class GateTest {
                     .isEqualTo(SUITES.subList(1, SUITES.size()));
             commit();
             assertThat(gate().success()).as(change).contains("-Dgroups=tlc|" + ALWAYS + " ");
+            assertThat(leftOut(gate().success())).as(change).isEqualTo(SUITES);
             shell("git reset -q --hard HEAD~");
         }
     }
 
     @Test
-    void theRecordIsWrittenWhenTheLastPartHasPassed() throws Exception {
-        gate("--all", "scripts", "short", "thorough", "tlc", "program", "moves").success();
-        gate("--all", "backups", "older-upgrades", "packages", "browser", "examples").success();
-        assertThat(root.resolve(".ci/passed")).doesNotExist();
-
-        gate("--all", "seeds").success();
-
-        assertThat(root.resolve(".ci/passed")).content().endsWith(shell("git rev-parse HEAD"));
-    }
-
-    @Test
-    void partsOfDifferentCommitsMakeNoRecord() throws Exception {
-        gate().success();
-        shell("echo more >library/a");
-        gate("--all").success();
+    void eachSuiteIsComparedWithItsOwnCommit() throws Exception {
+        gate("--all", "tlc", "moves").success();
+        String first = head();
+        shell("echo more >docs/spec/a; mkdir examples; touch examples/a");
         commit();
-        gate("--all", "seeds").success();
+
+        gate("--all", "thorough", "examples").success();
+
+        assertThat(records()).containsExactly("tlc " + first, "moves " + first,
+                "examples " + head());
+        assertThat(leftOut(gate().success())).containsExactly("moves", "examples");
+        assertThat(records()).contains("tlc " + head(), "moves " + first);
+    }
+
+    @Test
+    void uncommittedChangesMakeNoRecord() throws Exception {
+        shell("echo more >library/a");
+
+        gate("--all").success();
 
         assertThat(root.resolve(".ci/passed")).doesNotExist();
     }
 
     @Test
-    void aFailureTakesBackAnEarlierPass() throws Exception {
-        gate().success();
-        shell("touch target/fail");
-        assertThat(gate("--all", "short").exitCode()).isOne();
-        shell("rm target/fail");
+    void aChangeDuringTheRunMakesNoRecord() throws Exception {
+        shell("echo 'echo more >library/a' >target/meanwhile");
 
-        gate("--all", "seeds").success();
+        gate("--all").success();
 
         assertThat(root.resolve(".ci/passed")).doesNotExist();
+    }
+
+    @Test
+    void aFailureTakesBackAPassOnTheSameCommit() throws Exception {
+        gate("--all", "tlc", "moves").success();
+        failThoroughTests();
+
+        assertThat(gate("--all", "tlc").output()).contains("tlc: FAILED");
+
+        assertThat(records()).containsExactly("moves " + head());
+    }
+
+    @Test
+    void aChangedSuiteThatFailsKeepsItsEarlierCommit() throws Exception {
+        recordAPass();
+        List<String> before = records();
+        shell("echo more >docs/spec/a");
+        commit();
+        failThoroughTests();
+
+        assertThat(gate().output()).contains("tlc: FAILED");
+
+        assertThat(records()).isEqualTo(before);
     }
 
     @Test
@@ -138,7 +162,6 @@ class GateTest {
 
         assertThat(ran.exitCode()).isOne();
         assertThat(ran.output()).contains("seeds: FAILED");
-        assertThat(root.resolve(".ci/passed")).doesNotExist();
     }
 
     @Test
@@ -186,6 +209,19 @@ class GateTest {
     private void recordAPass() throws Exception {
         gate("--all").success();
         commit();
+    }
+
+    private void failThoroughTests() throws Exception {
+        shell("echo 'case $* in *-Dgroups=*) exit 1 ;; esac' >target/meanwhile");
+    }
+
+    private List<String> records() throws Exception {
+        return Files.readAllLines(root.resolve(".ci/passed")).stream()
+                .filter(line -> !line.startsWith("#")).toList();
+    }
+
+    private String head() throws Exception {
+        return shell("git rev-parse HEAD").strip();
     }
 
     private static List<String> leftOut(String output) {
