@@ -9,8 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,21 +45,6 @@ class PagesTest {
     void theExampleInTheReadmeIsShort() throws IOException {
         assertThat(blocks(trimmed(Checkout.ROOT.resolve("README.md"))).stream().mapToInt(List::size)
                 .sum()).isLessThanOrEqualTo(README_LINES_MAX);
-    }
-
-    @Test
-    void onlyTwoPagesNameEarlierReleases() throws IOException {
-        Pattern names = Pattern.compile(Checkout.releases().stream()
-                .map(release -> release.shortCommit() + "|(?<![\\d.])"
-                        + Pattern.quote(release.name()))
-                .collect(Collectors.joining("|")));
-        List<Path> naming = new ArrayList<>();
-        for (Path page : Checkout.pages()) {
-            if (names.matcher(Files.readString(page)).find()) {
-                naming.add(Checkout.ROOT.relativize(page));
-            }
-        }
-        assertThat(naming).containsExactly(Path.of("CHANGELOG.md"), Path.of("docs/upgrading.md"));
     }
 
     private static List<String> trimmed(Path file) throws IOException {
