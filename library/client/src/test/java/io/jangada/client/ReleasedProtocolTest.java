@@ -13,6 +13,7 @@ import io.jangada.client.internal.HostAddress;
 import io.jangada.client.internal.Operation;
 import io.jangada.client.internal.Outcome;
 import io.jangada.client.internal.Placement;
+import io.jangada.client.internal.PlanSummary;
 import io.jangada.network.HostPort;
 import io.jangada.raft.RoleName;
 import io.jangada.raft.model.Bytes;
@@ -42,7 +43,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of each version, compared with those of its release: 11432c9b for version 1, and 3589b6a5 for version 2. */
+/** The bytes of each version, compared with those of its release: 11432c9b for version 1, and 3589b6a5 and 1b93f9d3 for version 2. */
 class ReleasedProtocolTest {
     private static final Bytes BODY = Bytes.utf8("body");
     private static final List<HostAddress> HOSTS = List.of(
@@ -71,6 +72,7 @@ class ReleasedProtocolTest {
     @Test
     void eachMessageOfTheSecondVersionKeepsItsFrame() throws IOException {
         assertFrames("3589b6a5", ofSecondVersion());
+        assertFrames("1b93f9d3", addedToSecondVersion());
     }
 
     /* The frames pin how these bodies are written, but the codec of frames does not read them. */
@@ -154,6 +156,23 @@ class ReleasedProtocolTest {
         samples.put("done.snapshot", done(AdminAnswers.encode(SNAPSHOT)));
         samples.put("failed.GROUP_FAILED", failed(Failure.GROUP_FAILED));
         samples.put("failed.DENIED", failed(Failure.DENIED));
+        return samples;
+    }
+
+    /** The verbs and fields that release 1b93f9d3 has added without a new version. */
+    private static Map<String, ClientMessage> addedToSecondVersion() {
+        Map<String, ClientMessage> samples = new TreeMap<>();
+        for (Verb verb : List.of(Verb.UPDATE, Verb.PLAN_RECOVERY, Verb.RECOVER)) {
+            samples.put("admin." + verb, request(call(verb).operation()));
+        }
+        samples.put("done.page", done(AdminAnswers.encode(new AdminAnswers.Page(1, PAGE.groups(),
+                HOSTS, Map.of(5L, List.of(Member.of(3, "host.example:1")))))));
+        samples.put("done.plan", done(
+                new PlanSummary(1, 2, 3, 4, 5, new EntryId(6, 7), List.of(8L), List.of(9))
+                        .answer()));
+        samples.put("retired", new ClientMessage.Reply(4,
+                new Placement(1, Placement.stampOf(HOSTS), HOSTS, Set.of(3L)),
+                new Outcome.Opened(7)));
         return samples;
     }
 

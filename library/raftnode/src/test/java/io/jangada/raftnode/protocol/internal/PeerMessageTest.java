@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,6 +41,8 @@ class PeerMessageTest {
     private static final Map<String, Bytes> V2 = released("33288d1e");
     private static final Map<String, Bytes> V3 = released("11432c9b");
     private static final Map<String, Bytes> V4 = released("3589b6a5");
+    /** Only the kinds and fields that version 5 has added. */
+    private static final Map<String, Bytes> V5 = released("1b93f9d3");
 
     private static final Report REPORT = new Report(new Run(3, -9), new Run(2, 11), new Run(5, 1),
             new GroupSet(Set.of(4L, 7L), true),
@@ -106,6 +109,28 @@ class PeerMessageTest {
     void messagesOfTheFourthVersionHaveTheBytesOfTheirRelease() {
         assertEncoding(new PeerMessage.ChecksumWanted(-5, 7, 9, 2), sample(V4, "checksumWanted"));
         assertEncoding(new PeerMessage.LogEndWanted(-5, 7), sample(V4, "logEndWanted"));
+    }
+
+    @Test
+    void messagesOfTheFifthVersionHaveTheBytesOfTheirRelease() {
+        assertThat(ofFifthVersion()).containsOnlyKeys(V5.keySet())
+                .allSatisfy((name, message) -> assertEncoding(message, sample(V5, name)));
+    }
+
+    private static Map<String, PeerMessage> ofFifthVersion() {
+        var lineage = new Lineage(new TreeMap<>(Map.of(new Lineage.Recovery(1, 2, -3), true,
+                new Lineage.Recovery(4, 5, 6), false)));
+        Map<String, PeerMessage> samples = new TreeMap<>();
+        samples.put("introduction", new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0,
+                Skips.NONE, true, true, true, new Stalls(true, false, GroupSet.of(Set.of(7L))),
+                true));
+        samples.put("superseded", new PeerMessage.Superseded(7, 9, lineage));
+        samples.put("lineageKnown", new PeerMessage.LineageKnown(new Run(3, -9), 7, lineage));
+        for (String verb : List.of("ADD_VOTER", "PROMOTE", "REMOVE", "REPLACE", "MOVE")) {
+            samples.put("changeWanted." + verb, new PeerMessage.ChangeWanted(-5, 7, new VoterChange(
+                    VoterChange.Verb.valueOf(verb), 3, 4, ADDRESSES, Duration.ofSeconds(9))));
+        }
+        return samples;
     }
 
     @Test
@@ -187,6 +212,9 @@ class PeerMessageTest {
                     .isEqualTo(kind.since().compareTo(ProtocolVersion.V3) <= 0);
             assertThat(tags(V4).contains(kind.tag())).as("%s in V4", kind.type())
                     .isEqualTo(kind.since().compareTo(ProtocolVersion.V4) <= 0);
+            assertThat(tags(V4).contains(kind.tag()) || tags(V5).contains(kind.tag()))
+                    .as("%s in V5", kind.type())
+                    .isEqualTo(kind.since().compareTo(ProtocolVersion.V5) <= 0);
         }
         assertThat(tags(V1)).filteredOn(tag -> !tags(V2).contains(tag))
                 .hasSameElementsAs(RETIRED_AFTER_V1).isSubsetOf(PeerMessage.Tags.RETIRED);
