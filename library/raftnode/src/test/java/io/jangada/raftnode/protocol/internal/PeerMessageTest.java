@@ -123,7 +123,7 @@ class PeerMessageTest {
         Map<String, PeerMessage> samples = new TreeMap<>();
         samples.put("introduction", new Introduction(REPORT, ADDRESSES, 3, GroupSet.NONE, 0,
                 Skips.NONE, true, true, true, new Stalls(true, false, GroupSet.of(Set.of(7L))),
-                true));
+                true, 0));
         samples.put("superseded", new PeerMessage.Superseded(7, 9, lineage));
         samples.put("lineageKnown", new PeerMessage.LineageKnown(new Run(3, -9), 7, lineage));
         for (String verb : List.of("ADD_VOTER", "PROMOTE", "REMOVE", "REPLACE", "MOVE")) {
