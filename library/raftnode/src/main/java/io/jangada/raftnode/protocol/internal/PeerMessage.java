@@ -132,9 +132,9 @@ public sealed interface PeerMessage {
             out.flag(keepsUp);
             out.flag(isLazy);
             out.flag(knowsManyGroups);
-            if (takesChanges) {
+            if (takesChanges || protocolVersion != 0) {
                 stalls.writeAll(out);
-                out.flag(true);
+                out.flag(takesChanges);
             } else if (stalls.any()) {
                 stalls.write(out);
             }
