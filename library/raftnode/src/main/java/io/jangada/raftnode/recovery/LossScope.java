@@ -178,6 +178,6 @@ public final class LossScope {
     /** What the user can do for a member that has a loss and no entries. */
     public static String adviceIfNew(long group) {
         return ("Only if group %s has never run: stop it on each host, call RaftHost.declareNew(%<s),"
-                + " and start it again").formatted(group);
+                + " and start it again; or run jangada groups declare-new %<s").formatted(group);
     }
 }

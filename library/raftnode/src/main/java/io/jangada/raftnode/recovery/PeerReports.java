@@ -168,6 +168,11 @@ final class PeerReports {
         return promises.getOrDefault(group, EntryId.ZERO);
     }
 
+    synchronized List<EntryId> positions(long group) {
+        return List.of(promise(group), held.getOrDefault(group, EntryId.ZERO),
+                about(group).durable());
+    }
+
     synchronized boolean lacksPages() {
         return lacksPages;
     }

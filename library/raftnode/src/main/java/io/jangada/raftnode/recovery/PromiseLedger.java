@@ -75,6 +75,11 @@ public final class PromiseLedger {
         return known == null ? UNKNOWN : known.about(group);
     }
 
+    /** The terms and indexes that peers have reported or promised in {@code group}, as far as this host remembers. Any thread. */
+    public List<EntryId> positions(long group) {
+        return peers.values().stream().flatMap(peer -> peer.positions(group).stream()).toList();
+    }
+
     PeerReports of(long peer) {
         return peers.computeIfAbsent(peer, ignored -> new PeerReports(peer, groups::stream,
                 new MemberRecord.Logs(Run.NONE, Map.of())));

@@ -33,6 +33,7 @@ import java.util.function.Supplier;
  * ASKING,      a peer knows a run or a promise that is missing here      LOST_DATA
  * VOTING       the same, and this member is the only voter that it knows LEFT_BEHIND
  * LOST_DATA    the change that names this loss's token is applied        RECOVERED
+ *              an operator declares the group new                        ASKING
  * RECOVERED    the record of the loss is deleted                         VOTING
  * LEFT_BEHIND  none: the group stops once it hears the real leader
  * </pre>
@@ -280,6 +281,20 @@ public final class VotingRight {
                 startVoting();
                 log(Level.INFO, "member has caught up and votes again", "");
             });
+        }
+    }
+
+    /**
+     * Ends a loss without a repair, after {@link LossScope#declareNew}. The member asks its peers again, so a promise that one of them
+     * remembers still proves a loss.
+     */
+    public void declaredNew() {
+        if (state == State.LOST_DATA) {
+            state = State.ASKING;
+            answered.clear();
+            majorityTicks = 0;
+            log(Level.WARNING, "an operator has declared the group new", "");
+            checkAnswers();
         }
     }
 
