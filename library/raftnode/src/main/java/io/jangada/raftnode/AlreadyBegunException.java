@@ -7,8 +7,8 @@ package io.jangada.raftnode;
  * on, there would be two groups with one number. To let the member join, {@linkplain RaftHost#destroy destroy}
  * the group here, start it with {@link GroupStart#JOIN} and an empty state, and let the group's leader add the member.
  *
- * <p>A founder also stops for this reason if the other founders run another generation of the group. That happens if you have
- * destroyed the group on some hosts only, and have started it there with {@code NEW} again.
+ * <p>A founder without entries also stops for this reason if the other founders have begun a later generation of the group. If they run an
+ * earlier one, it waits for them, and reports {@link GroupProblem#OUTNUMBERED}.
  */
 public final class AlreadyBegunException extends IllegalStateException {
     private static final long serialVersionUID = 1;

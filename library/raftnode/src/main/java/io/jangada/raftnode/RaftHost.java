@@ -220,7 +220,8 @@ public final class RaftHost implements AutoCloseable {
      * and only {@link #create(GroupConfig, int)} begins the next generation.
      *
      * <p>If the member has seen no election, {@code NEW} with the same founders repeats the creation instead. If it has only waited to
-     * join, this call cancels the join. If the other founders run another generation, the group stops with an {@link AlreadyBegunException}.
+     * join, this call cancels the join. While the other founders run an earlier generation, the member waits for them, and reports
+     * {@link GroupProblem#OUTNUMBERED}. If they have begun a later one, the group stops with an {@link AlreadyBegunException}.
      *
      * @throws IllegalArgumentException if the group runs
      * @throws IllegalStateException if the host is closed

@@ -70,7 +70,7 @@ class RepeatedCreationTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "true, false", "true, true"})
-    void rollbackAfterAnElectionFailsEachTime(boolean sleeps, boolean hasLostData)
+    void rollbackAfterAnElectionIsReportedEachTime(boolean sleeps, boolean hasLostData)
             throws IOException {
         if (sleeps) {
             hosts.begin(9, 1, 2, 3);
@@ -86,7 +86,7 @@ class RepeatedCreationTest {
         for (int attempt = 0; attempt < 2; attempt++) {
             hosts.destroy(1, 3);
             hosts.start(3, ALL);
-            assertFails(3, "member 3 has begun generation 1 (begun empty) of group 1");
+            assertWaits(3, "member 3 has begun generation 1 (begun empty) of group 1");
         }
 
         assertThirdJoins();
@@ -99,7 +99,7 @@ class RepeatedCreationTest {
 
         beginAndWrite();
 
-        assertFails(3, "member 1 runs generation 0");
+        assertWaits(3, "member 1 runs generation 0");
         assertThirdJoins();
     }
 
@@ -127,18 +127,18 @@ class RepeatedCreationTest {
         assertThat(hosts.host(3).create(ALL, 0, new Journal().snapshot())).isFalse();
         beginAndWrite();
 
-        assertFails(3, "runs generation 0 (begun with a state)");
+        assertWaits(3, "runs generation 0 (begun with a state)");
         assertThirdJoins();
     }
 
     @Test
-    void groupOfTwoBeginsAgainInTheGenerationThatTheFailureNames() throws IOException {
+    void groupOfTwoBeginsAgainInTheGenerationThatTheProblemNames() throws IOException {
         GroupConfig both = config(1, NEW, 1, 2);
         hosts.begin(1, 1, 2);
         hosts.write(1, 1, "given up");
         hosts.destroy(1, 2);
         hosts.start(2, both);
-        assertFails(2, "call RaftHost.create with generation 2");
+        assertWaits(2, "call RaftHost.create with generation 2");
 
         for (long id = 1; id <= 2; id++) {
             hosts.destroy(1, id);
@@ -150,7 +150,7 @@ class RepeatedCreationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 2", "true, 10"})
+    @CsvSource({"false, 2", "false, 60", "true, 10"})
     void hostsBeginTheNextGenerationInTurn(boolean creates, int pauseSeconds) throws IOException {
         beginAndWrite();
 
@@ -165,6 +165,42 @@ class RepeatedCreationTest {
 
         hosts.write(1, 1, "next");
         hosts.awaitLines(3, 1, "next");
+        assertThat(hosts.node(1, 1).details().problems()).isEmpty();
+    }
+
+    @Test
+    void outnumberedFounderReportsItsProblemAfterARestart() throws IOException {
+        beginAndWrite();
+        hosts.destroy(1, 3);
+        hosts.start(3, ALL);
+
+        hosts.crash(3);
+        hosts.open(3);
+        hosts.startStored(3);
+
+        assertWaits(3, "member 1 runs generation 0");
+    }
+
+    /** For a while, two of four founders are ahead, and have no leader either. */
+    @Test
+    void founderThatMissedTheElectionWaitsUntilTheNextGenerationHasBegun() throws IOException {
+        GroupConfig four = config(1, NEW, 1, 2, 3, 4);
+        hosts.open(4);
+        hosts.start(4, four);
+        hosts.destroy(1, 4);
+        for (long id = 1; id <= 3; id++) {
+            hosts.start(id, four);
+        }
+        hosts.write(1, 1, "one");
+        hosts.destroy(1, 1, 2, 3);
+
+        for (long id = 4; id >= 1; id--) {
+            hosts.start(id, four);
+            hosts.pause();
+        }
+
+        hosts.write(1, 1, "next");
+        hosts.awaitLines(4, 1, "next");
     }
 
     /** The copy is from the same run, so only member 1 can prove the loss. The destruction drops its record. */
@@ -225,6 +261,14 @@ class RepeatedCreationTest {
         hosts.start(1, ALL);
         hosts.start(2, ALL);
         hosts.write(1, 1, "one");
+    }
+
+    private void assertWaits(long id, String words) {
+        hosts.pause();
+        assertThat(hosts.node(id, 1).details().problems())
+                .filteredOn(problem -> problem.kind().equals(GroupProblem.OUTNUMBERED))
+                .map(GroupProblem::explanation).singleElement().asString()
+                .contains(words, "destroy this group on this host", "GroupStart.JOIN");
     }
 
     private void assertFails(long id, String words) {

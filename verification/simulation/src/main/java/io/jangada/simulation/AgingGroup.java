@@ -25,8 +25,6 @@ final class AgingGroup {
     /** By voter, an index that it has stored and applied. */
     final Map<Long, Long> held = new TreeMap<>();
 
-    /** The founders that have begun another generation than the others, and must fail. */
-    final Set<Long> outnumbered = new TreeSet<>();
     private final long snapshotCount;
     private final long catchUpEntries;
     private final Map<Long, Acknowledged> outdated = new TreeMap<>();

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.network.Network;
-import io.jangada.raftnode.AlreadyBegunException;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
@@ -238,8 +237,7 @@ final class AgingHost {
     private void failed(AgingGroup group, Throwable cause) {
         String what = group + " has failed on host " + id + ": " + cause;
         bed.tell(what);
-        if (!disk.isFaulty() && !(cause instanceof SupersededException && group.mayFence(id))
-                && !(cause instanceof AlreadyBegunException && group.outnumbered.contains(id))) {
+        if (!disk.isFaulty() && !(cause instanceof SupersededException && group.mayFence(id))) {
             bed.broke(new IllegalStateException(what, cause));
         }
     }

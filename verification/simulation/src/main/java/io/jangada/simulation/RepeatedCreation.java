@@ -1,13 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.raftnode.GroupProblem;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
 /** A part of a {@link LongRun}: the operator creates a group of three, rolls that back on one founder, and repeats it. */
 record RepeatedCreation(AgingCluster cluster, AgingGroup group) {
-    private static final Duration FAILS_WITHIN = Duration.ofSeconds(5);
+    private static final Duration REPORTS_WITHIN = Duration.ofSeconds(5);
 
     void run() throws IOException {
         List<AgingHost> founders = cluster.bed.chance.shuffled(cluster.hosts(group.founders));
@@ -36,13 +37,12 @@ record RepeatedCreation(AgingCluster cluster, AgingGroup group) {
             other.found(group);
         }
         cluster.settle(group);
-        group.outnumbered.add(host.id);
         repeatOn(host);
-        cluster.bed.time.runFor(FAILS_WITHIN);
-        if (host.node(group).isPresent()) {
-            throw new Violation("a repeated creation works or fails", cluster.describe(group));
+        cluster.bed.time.runFor(REPORTS_WITHIN);
+        if (host.node(group).stream().flatMap(node -> node.details().problems().stream())
+                .noneMatch(problem -> problem.kind().equals(GroupProblem.OUTNUMBERED))) {
+            throw new Violation("a repeated creation works or says why", cluster.describe(group));
         }
-        group.outnumbered.remove(host.id);
         host.leave(group);
         host.joinAlone(group);
     }

@@ -67,7 +67,7 @@ record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
         host.ledger.forget(config.group()); // A failed attempt to join has recorded a loss.
         host.lossScope.begin(config.group());
         data.begin(config, Generations.emptyStart(generation), null);
-        return isUnused ? Choice.SAME_GENERATION : Choice.NEXT_GENERATION;
+        return isUnused ? Choice.SAME_GENERATION : Choice.NONE;
     }
 
     /* The loss comes before the log. Otherwise the next start would find the new, empty log and take the group for a new one. */

@@ -106,6 +106,7 @@ public final class RunningNode<R> {
     final LazyApplies applies;
     final Comparisons comparisons;
     final Diagnosis diagnosis;
+    final FounderCheck founderCheck;
     /** The parts, in the order in which they tick and stop. */
     final List<GroupPart> all;
     /** Completes when the group has stopped. */
@@ -190,9 +191,9 @@ public final class RunningNode<R> {
                 new OwnChecksum(saves == null || guarded.isComparable(), setup, applier),
                 host.settings.version(), guarded.isComparable());
         diagnosis = new Diagnosis(recovery, host.peers);
+        founderCheck = new FounderCheck(recovery, host.ledger, choice);
         all = List.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, recovery,
-                membership, log, snapshots, comparisons, diagnosis, leadership,
-                new FounderCheck(recovery, host.ledger, choice));
+                membership, log, snapshots, comparisons, diagnosis, leadership, founderCheck);
 
         storage.flow().wakeWith(() -> loop.handle(new GroupEvent.TurnBegan()));
         snapshots.firstIndex(storage.firstIndex());
@@ -252,6 +253,8 @@ public final class RunningNode<R> {
         RaftStatus status = status();
         List<GroupProblem> problems = new ArrayList<>(
                 diagnosis.problems(status, failureLog().entries()));
+        founderCheck.explainWait(status.last()).ifPresent(
+                why -> problems.add(new MemberDetails.Problem(GroupProblem.OUTNUMBERED, why)));
         host.writer.unreadable(group.id()).ifPresent(
                 why -> problems.add(new MemberDetails.Problem(GroupProblem.LOG_UNREADABLE, why)));
         return new MemberDetails(group.id(), Generations.of(status.last().term()),

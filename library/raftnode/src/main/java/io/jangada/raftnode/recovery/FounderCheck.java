@@ -6,32 +6,29 @@ import io.jangada.raftnode.AlreadyBegunException;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Stops a founder without entries that is <em>outnumbered</em>: so many founders run another generation that its own can elect no leader
- * (ADR 38). It deletes nothing. Belongs to the node loop.
+ * Watches a founder without entries that is <em>outnumbered</em>: so many founders run another generation that its own can elect no leader
+ * (ADR 38). Founders of an earlier generation may still follow, since a program may replace the group host by host, at any pace. So the
+ * member reports the problem, and waits. It gives up only on proof that a later generation has begun, and deletes nothing.
+ *
+ * <p>Belongs to the node loop, except {@link #explainWait}.
  */
 public final class FounderCheck implements GroupPart {
-    /** How long the others may take to follow, if a program destroys and starts the group on one host after the other. */
-    private static final long GRACE_NANOS = Duration.ofSeconds(3).toNanos();
-
-    /** The generation that this start has chosen after a tombstone. */
+    /** The generation that this start has chosen. */
     public enum Choice {
-        /** The start has found no tombstone, or joins. The member waits for founders that still run an earlier generation. */
+        /** The start has not repeated a creation. */
         NONE,
         /** The destroyed one, in which the member had seen no campaign. */
-        SAME_GENERATION,
-        /** The one after the destroyed one. */
-        NEXT_GENERATION
+        SAME_GENERATION
     }
 
     private final Recovery recovery;
     private final Group group;
     private final PromiseLedger ledger;
     private final Choice choice;
-    private long outnumberedNanos;
 
     public FounderCheck(Recovery recovery, PromiseLedger ledger, Choice choice) {
         this.recovery = recovery;
@@ -40,56 +37,61 @@ public final class FounderCheck implements GroupPart {
         group = recovery.group();
     }
 
-    /** A member that may not vote would sleep, and reports do not wake it. */
-    @Override
-    public boolean isIdle() {
-        return choice == Choice.NONE || !waitsForFirstLeader() || founders().stream()
-                .noneMatch(id -> id != group.memberId() && group.health().runsGroup(id));
-    }
-
     @Override
     public void tick(long nowTick) {
-        if (!waitsForFirstLeader()) {
+        if (group.status().leader() != 0 || !hasNotBegun(group.core().basicStatus().last())) {
             return;
         }
-        List<Long> others = founders().stream().filter(this::runsAnotherGeneration).toList();
-        if (2 * others.size() < founders().size()) {
-            outnumberedNanos = 0;
-        } else if (choice == Choice.SAME_GENERATION
-                && 2 * others.stream().filter(this::isAhead).count() > founders().size()) {
+        List<Long> ahead = founders().stream().filter(this::isAhead).toList();
+        if (outnumber(ahead)) {
+            ahead.stream().filter(peer -> Generations.isPastStart(log(peer))).findFirst()
+                    .ifPresent(this::giveUp);
+        }
+    }
+
+    private void giveUp(long peer) {
+        if (choice == Choice.SAME_GENERATION) {
             // All hosts have destroyed the group, and only this one had missed its election. With a loss, the Fence lets it follow.
             recovery.votingRight().lost("the other founders have begun a later generation");
         } else {
-            outnumberedNanos += group.config().tick().toNanos();
-            if (outnumberedNanos >= GRACE_NANOS) {
-                recovery.inbox().fail(new AlreadyBegunException(explain(others.getFirst())));
-            }
+            recovery.inbox().fail(new AlreadyBegunException(explain(peer)));
         }
     }
 
-    private boolean waitsForFirstLeader() {
-        if (group.status().leader() != 0 || founders().isEmpty()) {
-            return false;
+    /** Explains why a member whose log ends at {@code last} waits, if it is outnumbered. Any thread. */
+    public Optional<String> explainWait(EntryId last) {
+        if (group.isStopped() || group.status().leader() != 0 || !hasNotBegun(last)) {
+            return Optional.empty();
         }
-        EntryId last = group.core().basicStatus().last();
+        List<Long> others = founders().stream().filter(this::runsAnotherGeneration).toList();
+        return outnumber(others)
+                ? Optional.of("the member waits for the other founders; if you are replacing the"
+                        + " group host by host, go on. Otherwise: " + explain(others.getFirst()))
+                : Optional.empty();
+    }
+
+    private boolean hasNotBegun(EntryId last) {
         return !Generations.isPastStart(last) && !recovery.fence().followsRecovery();
+    }
+
+    private boolean outnumber(List<Long> others) {
+        return !others.isEmpty() && 2 * others.size() >= founders().size();
     }
 
     private List<Long> founders() {
         return group.status().confState().voters();
     }
 
-    /* A peer without a log moves on by itself. So does this member, if the answer of a peer that is ahead reveals a loss. */
+    /* A peer without a log moves on by itself. */
     private boolean runsAnotherGeneration(long peer) {
-        VotingRight right = recovery.votingRight();
-        return log(peer).index() > 0 && !recovery.isOwn(log(peer)) && group.health().counts(peer)
-                && (isAhead(peer)
-                        ? right.votes() && right.hasAnswerOf(peer)
-                        : choice != Choice.NONE);
+        return log(peer).index() > 0 && !recovery.isOwn(log(peer));
     }
 
+    /* This member moves on by itself too, if the peer's answer reveals a loss. */
     private boolean isAhead(long peer) {
-        return log(peer).term() > group.status().term();
+        VotingRight right = recovery.votingRight();
+        return runsAnotherGeneration(peer) && log(peer).term() > group.status().term()
+                && group.health().counts(peer) && right.votes() && right.hasAnswerOf(peer);
     }
 
     private EntryId log(long peer) {
