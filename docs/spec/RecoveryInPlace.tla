@@ -9,6 +9,7 @@ group, and restart with their first configuration.
 The guards. Without any one of them TLC finds a violation:
   tail    The survivor keeps its whole log, also the entries that it does not know to be committed.
   best    Of the survivors that reach each other, the one with the latest log recovers.
+  all     The survivor asks every host that it reaches, not only the members that it knows.
   range   A member with a log takes no message of another generation.
   rank    Two survivors of one membership never begin the same generation.
   above   A recovery begins a generation above all that its host knows.
@@ -26,7 +27,7 @@ What the model leaves out:
 *)
 EXTENDS Naturals, Sequences, FiniteSets
 
-CONSTANTS Members, Guards, TermMax, LogMax, RecoveriesMax
+CONSTANTS Members, FirstVoters, Guards, TermMax, LogMax, RecoveriesMax
 
 VARIABLES
     term,       \* A generation owns the terms from ten times its number on.
@@ -63,7 +64,7 @@ Init ==
     /\ log = [m \in Members |-> <<>>]
     /\ commit = [m \in Members |-> 0]
     /\ role = [m \in Members |-> IF m = 2 THEN "leader" ELSE "follower"]
-    /\ voters = [m \in Members |-> Members]
+    /\ voters = [m \in Members |-> FirstVoters]
     /\ known = [m \in Members |-> {}]
     /\ stopped = {} /\ acked = {} /\ reports = {}
 
@@ -127,9 +128,11 @@ Recover(m, survivors) ==
         gen == before + 1 + (IF "rank" \in Guards THEN Cardinality({v \in voters[m] : v < m}) ELSE 0)
         lineage == known[m] \cup {[gen |-> gen, by |-> m, replaces |-> {Id(r) : r \in known[m]}]}
         kept == IF "tail" \in Guards THEN log[m] ELSE SubSeq(log[m], 1, commit[m])
+        asked == IF "all" \in Guards THEN survivors ELSE survivors \cap voters[m]
         isBehind == \E s \in survivors : ~IsPrefix(SubSeq(log[s], 1, commit[s]), kept)
     IN  /\ Cardinality(reports) < RecoveriesMax /\ m \in survivors /\ log[m] # <<>>
-        /\ \A s \in survivors : Gen(s) = Gen(m) /\ (IsAsNew(log[m], log[s]) \/ "best" \notin Guards)
+        /\ \A s \in survivors : Gen(s) = Gen(m)
+        /\ \A s \in asked : IsAsNew(log[m], log[s]) \/ "best" \notin Guards
         /\ reports' = reports \cup {[from |-> Gen(m), gen |-> gen, by |-> m, commit |-> commit[m], log |-> log[m], kept |-> kept,
                                      isBehind |-> isBehind, isValid |-> Admits(lineage, gen)]}
         /\ known' = [known EXCEPT ![m] = lineage]
@@ -178,7 +181,7 @@ Destroy(m) ==
     /\ term' = [term EXCEPT ![m] = Max({@, 10 * Newest(known[m])})]
     /\ log' = [log EXCEPT ![m] = <<>>]
     /\ commit' = [commit EXCEPT ![m] = 0]
-    /\ voters' = [voters EXCEPT ![m] = Members]
+    /\ voters' = [voters EXCEPT ![m] = FirstVoters]
     /\ stopped' = stopped \ {m}
     /\ UNCHANGED <<known, acked, reports>>
 

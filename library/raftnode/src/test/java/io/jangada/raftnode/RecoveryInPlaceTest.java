@@ -101,6 +101,58 @@ class RecoveryInPlaceTest {
                 .containsExactly(3L, 4L, 5L);
     }
 
+    /** Only group 2 connects host 3 to the present member of group 1. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberThatHasMissedAMoveGetsNoPlan(boolean hasMovedAgain) throws IOException {
+        Hosts hosts = new Hosts(5);
+        hosts.begin(2, 3, 4);
+        hosts.begin(1, 1, 2, 3);
+        hosts.write(3, 1, "before the move");
+        hosts.lead(1, 1);
+        hosts.stop(3, 1);
+        hosts.done(hosts.node(1, 1).membership().remove(3));
+        hosts.done(hosts.node(1, 1).membership().remove(2));
+        move(hosts, 1, 4);
+        if (hasMovedAgain) {
+            move(hosts, 4, 5);
+        }
+        hosts.crash(1);
+        hosts.crash(2);
+        hosts.startStored(3);
+
+        assertThatThrownBy(() -> hosts.cluster.result(hosts.node(3, 1).planRecovery()))
+                .hasMessageContainingAll("may have moved", "Plan on member 4");
+    }
+
+    /** Member 1 has an equal log and the lower ID, but would refuse to recover. */
+    @Test
+    void removedMemberIsNoBetterSurvivor() throws IOException {
+        Hosts hosts = new Hosts(3);
+        hosts.begin(2, 1, 2);
+        hosts.begin(1, 1, 2, 3);
+        hosts.pause();
+        hosts.done(hosts.lead(3, 1).membership().remove(1));
+        hosts.pause();
+        hosts.stop(3, 1);
+
+        assertThat(hosts.node(1, 1).status().last()).isEqualTo(hosts.node(2, 1).status().last());
+        assertThat(hosts.cluster.result(hosts.node(2, 1).planRecovery()).missing())
+                .containsExactly(3L);
+    }
+
+    @Test
+    void founderThatWaitsInAnotherGenerationIsNoSurvivor() throws IOException {
+        Hosts hosts = new Hosts(2);
+        hosts.begin(1, 1, 2);
+        hosts.write(1, 1, "kept");
+        hosts.destroy(1, 2);
+        hosts.start(2, Hosts.config(1, GroupStart.NEW, 1, 2));
+
+        assertThat(hosts.cluster.result(hosts.node(1, 1).planRecovery()).missing())
+                .containsExactly(2L);
+    }
+
     @Test
     void planServesOnceAndOnlyWhileItIsTrue() throws IOException {
         Program program = new Program(false).start(1, 2, 3);
@@ -130,6 +182,12 @@ class RecoveryInPlaceTest {
         program.cluster.hub.isolate(2);
 
         assertThat(recover(program, 1).generation()).isNotEqualTo(recover(program, 2).generation());
+    }
+
+    private static void move(Hosts hosts, long from, long to) throws IOException {
+        hosts.start(to, Hosts.config(1, GroupStart.JOIN, to));
+        hosts.done(hosts.node(from, 1).membership().move(from, Hosts.member(to), Cluster.LONG));
+        hosts.pause();
     }
 
     private static RecoveryPlan recover(Program program, long id) throws IOException {

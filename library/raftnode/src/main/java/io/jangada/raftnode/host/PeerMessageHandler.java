@@ -94,7 +94,8 @@ final class PeerMessageHandler implements NetworkListener {
             }
             case PeerMessage.LogEndWanted asked ->
                 reply.accept(new PeerMessage.Answer(asked.number(),
-                        group(asked.group()).map(RecoveryPlanner::logEnd).orElse(Bytes.EMPTY)));
+                        group(asked.group()).map(node -> RecoveryPlanner.logEnd(node, from))
+                                .orElse(Bytes.EMPTY)));
             case PeerMessage.Superseded notice -> recoveries.receive(notice, reply);
             case PeerMessage.LineageKnown known -> recoveries.receive(from, known);
         }

@@ -14,6 +14,7 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.StoredGroup;
@@ -98,11 +99,13 @@ public final class RecoveryPlanner {
         group = node.group();
     }
 
-    /** The answer of a peer's {@code node} to {@link PeerMessage.LogEndWanted}. */
-    static Bytes logEnd(RunningNode<?> node) {
-        return node.group().isStopped() && (!node.isFenced() || node.group().status().isRemoved())
+    /** The answer of a peer's {@code node} to the {@link PeerMessage.LogEndWanted} of {@code survivor}. */
+    static Bytes logEnd(RunningNode<?> node, long survivor) {
+        GroupStatus status = node.group().status();
+        return node.group().isStopped() && (!node.isFenced() || status.isRemoved())
                 ? Bytes.EMPTY
-                : new FieldWriter().entryId(node.status().last()).toBytes();
+                : new FieldWriter().entryId(node.status().last())
+                        .flag(status.isRemoved() && !status.membership().lacks(survivor)).toBytes();
     }
 
     /** @param ended completes when the group has stopped, and its loops drop all tasks */
@@ -133,9 +136,7 @@ public final class RecoveryPlanner {
     private void askPeers() {
         Lineage known = host.generations.of(group.id());
         Set<Long> asked = group.members();
-        if (!known.admits(node.status().last().term())) { // The valid generation may run on any host.
-            asked.addAll(host.peers.all());
-        }
+        asked.addAll(host.peers.all()); // The group may have moved to any host, or been recovered there.
         asked.remove(group.memberId());
         Map<Long, CompletableFuture<AskResult>> answers = new TreeMap<>();
         asked.forEach(peer -> answers.put(peer, host.questions.ask(peer,
@@ -144,19 +145,31 @@ public final class RecoveryPlanner {
                 .thenRunAsync(() -> decide(survey(answers, known)), host.nodeLoop));
     }
 
-    /* A fenced member of another generation is no survivor of this one. */
     private Survey survey(Map<Long, CompletableFuture<AskResult>> answers, Lineage known) {
-        int range = Generations.range(node.status().last().term());
         Map<Long, EntryId> ends = new TreeMap<>();
         answers.forEach((peer, answer) -> {
-            if (answer.join() instanceof AskResult.Answered(Bytes end)
-                    && end.size() >= 2 * Long.BYTES) {
-                ends.put(peer, new FieldReader(end).entryId());
+            if (answer.join() instanceof AskResult.Answered(Bytes body)
+                    && body.size() >= 2 * Long.BYTES) {
+                FieldReader in = new FieldReader(body);
+                EntryId end = in.entryId();
+                // If both know that the peer has left, it cannot recover the group, and must not keep this member from that.
+                boolean hasLeft = in.hasMore() && in.flag() && !group.members().contains(peer);
+                if (counts(end, hasLeft, known)) {
+                    ends.put(peer, end);
+                }
             }
         });
-        ends.values().removeIf(end -> end.index() > 0 && Generations.range(end.term()) != range
-                && !known.admits(end.term()));
         return new Survey(ends, known);
+    }
+
+    /* A member of another generation is no survivor if it is fenced, or waits there without entries while this one is valid. */
+    private boolean counts(EntryId end, boolean hasLeft, Lineage known) {
+        long ownTerm = node.status().last().term();
+        if (end.index() == 0 || Generations.range(end.term()) == Generations.range(ownTerm)) {
+            return !hasLeft;
+        }
+        return known.admits(end.term())
+                && !(Generations.isEmptyStart(end) && known.admits(ownTerm));
     }
 
     private void decide(Survey survey) {
@@ -229,8 +242,12 @@ public final class RecoveryPlanner {
                                 .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())))
                 .getKey();
         if (best != own.memberId()) {
-            refuse("recover it on member " + Long.toHexString(best) + ", whose log ends at "
-                    + ends.get(best) + "; this one ends at " + own.last());
+            String better = "member " + Long.toHexString(best) + ", whose log ends at "
+                    + ends.get(best) + "; this one ends at " + own.last();
+            refuse(group.members().contains(best)
+                    ? "recover it on " + better
+                    : "the group may have moved, and still have a majority. Plan on " + better
+                            + ". If that member was removed and the later members are lost, stop the group there");
         }
         return result.isDone();
     }

@@ -442,7 +442,10 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Asks for the receiver's last entry. The {@link Answer} has its ID, or is empty if the receiver does not run the group. */
+    /**
+     * Asks for the receiver's last entry. The {@link Answer} has its ID, or is empty if the receiver does not run the group. Since version 6, a
+     * flag follows: whether the receiver was removed while the sender was a member.
+     */
     record LogEndWanted(long number, long group) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {
