@@ -12,11 +12,17 @@ The guards. Without any one of them TLC finds a generation with two histories:
   unused  A host begins a generation again only if it has seen no campaign there.
   same    It does so only with the same founders.
   proof   It does not do so if the destruction has dropped the record of a loss.
+  survey  An operator declares a waiting group new only if all hosts have answered, and none has evidence of a leader.
+  run     That declaration holds only for the run and the generation that have answered, however late it arrives.
+
+Without the last guard, TLC finds a founder that stops although its generation goes on to elect a first leader:
+  later   Only founders of later generations make a founder stop. Those of an earlier one may still follow, at any time.
 
 What the model leaves out:
   - An election and the commit of a generation's first entry are one step. The voters do not change. Recovery.tla has the rest.
   - One founder loses its disk, once, and the voters know that. LossScope.tla has what a host remembers of its losses.
-  - A member that stops or waits takes no step, so the failure of an outnumbered founder needs no action.
+    If all disks with evidence of a leader are lost, only the operator's word keeps a declaration safe.
+  - A member that has stopped may restart at once, so a stop changes only the history.
 *)
 EXTENDS Naturals, FiniteSets
 
@@ -25,28 +31,33 @@ CONSTANTS
     NextFounders,  \* the list of each creation after a founder's tombstone
     Guards, DestroysMax
 
-ASSUME Guards \subseteq {"record", "ask", "return", "unused", "same", "proof"}
+ASSUME Guards \subseteq {"record", "ask", "return", "unused", "same", "proof", "survey", "run", "later"}
 
 Hosts == Founders
 
 VARIABLES
     member,     \* for each host, a record like Blank
+    declared,   \* the hosts to which a valid declaration is on its way
     destroys, hasWiped,
     \* History, which no host reads:
     committed,  \* the generations that have committed their first entry
-    forked      \* whether one has done so twice
+    forked,     \* whether one has done so twice
+    givenUp     \* the generations in which a founder has stopped before that
 
-vars == <<member, destroys, hasWiped, committed, forked>>
+vars == <<member, declared, destroys, hasWiped, committed, forked, givenUp>>
 
 (* A tombstone is "destroyed", "rolled back" or "cancelled". A loss is "none", "unnoticed" or "recorded". *)
 Blank == [is |-> "absent", generation |-> 0, voters |-> {}, hasEntry |-> FALSE, loss |-> "none"]
 
 Runs(m) == m.is \in {"joining", "member"}
 Votes(m) == Runs(m) /\ (m.loss = "none" \/ (m.loss = "unnoticed" /\ m.is = "joining" /\ "ask" \notin Guards))
-Becomes(h, m) == member' = [member EXCEPT ![h] = m] /\ UNCHANGED <<destroys, hasWiped, committed, forked>>
+Becomes(h, m) == member' = [member EXCEPT ![h] = m] /\ UNCHANGED <<declared, destroys, hasWiped, committed, forked, givenUp>>
+EndsRun(h) == declared' = IF "run" \in Guards THEN declared \ {h} ELSE declared
 Begins(h, generation, voters) == h \in voters /\ Becomes(h, [member[h] EXCEPT !.is = "member", !.generation = generation, !.voters = voters])
 
-Init == member = [h \in Hosts |-> Blank] /\ destroys = 0 /\ hasWiped = FALSE /\ committed = {} /\ forked = FALSE
+Init ==
+    /\ member = [h \in Hosts |-> Blank] /\ declared = {} /\ destroys = 0 /\ hasWiped = FALSE
+    /\ committed = {} /\ forked = FALSE /\ givenUp = {}
 
 \* Class: LogStart
 Found(h) == LET m == member[h] IN
@@ -71,7 +82,7 @@ Destroy(h) ==
         tombstone == IF isUnused /\ m.is = "member" THEN "rolled back" ELSE IF isUnused /\ m.generation = 0 THEN "cancelled" ELSE "destroyed" IN
     /\ Runs(m) /\ destroys < DestroysMax /\ destroys' = destroys + 1
     /\ member' = [member EXCEPT ![h] = [m EXCEPT !.is = tombstone, !.hasEntry = FALSE, !.loss = IF @ = "recorded" THEN "none" ELSE @]]
-    /\ UNCHANGED <<hasWiped, committed, forked>>
+    /\ EndsRun(h) /\ UNCHANGED <<hasWiped, committed, forked, givenUp>>
 
 Hears(m, leader) == Runs(m) /\ IF m.is = "joining" THEN m.generation <= leader.generation ELSE m.generation = leader.generation
 
@@ -82,7 +93,7 @@ Elect(l) == \E Q \in SUBSET member[l].voters :
     /\ member' = [h \in Hosts |-> IF h \in Q THEN [member[l] EXCEPT !.hasEntry = TRUE] ELSE member[h]]
     /\ forked' = (forked \/ member[l].generation \in committed)
     /\ committed' = committed \cup {member[l].generation}
-    /\ UNCHANGED <<destroys, hasWiped>>
+    /\ UNCHANGED <<declared, destroys, hasWiped, givenUp>>
 
 (* A leader sends its state, and repairs a loss. A member with a loss and no entry also follows a later generation. *)
 \* Class: Fence
@@ -95,17 +106,48 @@ Follow(h, l) == LET m == member[h] IN
 \* Class: VotingRight
 RecordLoss(h) == Runs(member[h]) /\ ~member[h].hasEntry /\ Becomes(h, [member[h] EXCEPT !.loss = "recorded"])
 
+AwaitsFirstLeader(m) == m.is = "member" /\ ~m.hasEntry
+
+(* Half of the founders run other generations, and one of those has begun. *)
+\* Class: FounderCheck
+Stop(h) ==
+    LET m == member[h]
+        others == {p \in m.voters : /\ member[p].is = "member" /\ member[p].generation # m.generation
+                                    /\ member[p].generation > m.generation \/ "later" \notin Guards} IN
+    /\ AwaitsFirstLeader(m) /\ 2 * Cardinality(others) >= Cardinality(m.voters) /\ \E p \in others : member[p].hasEntry
+    /\ givenUp' = givenUp \cup ({m.generation} \ committed)
+    /\ UNCHANGED <<member, declared, destroys, hasWiped, committed, forked>>
+
+(* The class LeaderEvidence. A member that joins after a tombstone keeps that tombstone's term. *)
+HasEvidence(m, generation) ==
+    \/ m.generation > generation
+    \/ m.generation = generation /\ (m.hasEntry \/ m.is = "destroyed" \/ (m.is = "joining" /\ m.loss = "recorded"))
+
+\* Class: NewGroups
+Survey(h) ==
+    /\ AwaitsFirstLeader(member[h]) /\ member[h].loss = "recorded"
+    /\ \E silent \in IF "survey" \in Guards THEN {{}} ELSE {{p} : p \in Hosts \ {h}} :
+        \A p \in Hosts \ silent : ~HasEvidence(member[p], member[h].generation)
+    /\ declared' = declared \cup {h}
+    /\ UNCHANGED <<member, destroys, hasWiped, committed, forked, givenUp>>
+
+\* Class: NewGroups
+DeclareNew(h) == h \in declared /\ AwaitsFirstLeader(member[h]) /\ Becomes(h, [member[h] EXCEPT !.loss = "none"])
+
 \* Class: none
 Wipe(h) ==
     /\ ~hasWiped /\ hasWiped' = TRUE /\ member[h].generation = 0
     /\ member' = [member EXCEPT ![h] = [Blank EXCEPT !.loss = "unnoticed"]]
-    /\ UNCHANGED <<destroys, committed, forked>>
+    /\ EndsRun(h) /\ UNCHANGED <<destroys, committed, forked, givenUp>>
 
 Next == \E h \in Hosts :
     \/ Found(h) \/ Join(h) \/ RestartAsNew(h) \/ Destroy(h) \/ Elect(h) \/ RecordLoss(h) \/ Wipe(h)
+    \/ Stop(h) \/ Survey(h) \/ DeclareNew(h)
     \/ \E l \in Hosts : Follow(h, l)
 
 Spec == Init /\ [][Next]_vars
 
 OneHistoryAGeneration == ~forked
+
+NoFounderStopsTooEarly == givenUp \cap committed = {}
 ================================================================================

@@ -173,10 +173,10 @@ Restart(m) ==
     /\ role' = [role EXCEPT ![m] = "follower"]
     /\ UNCHANGED <<term, log, commit, voters, stopped, acked, reports>>
 
-(* The program destroys the group on a member that is fenced, or that the group has left. The record stays. *)
+(* The program destroys the group on a member that is fenced, or that the recovered group has left. The record stays. *)
 \* Class: GroupData
 Destroy(m) ==
-    /\ role[m] = "fenced" \/ (Runs(m) /\ m \notin voters[m])
+    /\ role[m] = "fenced" \/ (Runs(m) /\ Gen(m) > 0 /\ m \notin voters[m])
     /\ role' = [role EXCEPT ![m] = "empty"]
     /\ term' = [term EXCEPT ![m] = Max({@, 10 * Newest(known[m])})]
     /\ log' = [log EXCEPT ![m] = <<>>]

@@ -20,6 +20,7 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.wal.WalConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ class GroupsOutageTest {
     private final Map<Long, RaftHost> hosts = new ConcurrentHashMap<>();
     private final Map<Long, ClientService> services = new ConcurrentHashMap<>();
     private final Map<Long, LastWord> states = new ConcurrentHashMap<>();
+    private final List<HostPort> seeds = new ArrayList<>();
     @TempDir
     private Path folder;
 
@@ -133,7 +135,56 @@ class GroupsOutageTest {
         awaitWord("first");
     }
 
+    /** The operator has no access to host 2, whose directory has the mark of an earlier loss. */
+    @Test
+    void operatorDeclaresAWaitingGroupNewThroughOneHost() throws IOException {
+        markLossOfSecondHost();
+        open(AdminAccess.loopback());
+        start(1, GroupStart.NEW);
+        start(2, GroupStart.NEW);
+        await("show 5", "jangada groups declare-new 5");
+        assertThat(run(1, "declare-new 6")).contains("no known host has started group 6");
+        requireNonNull(services.get(2L)).close();
+        assertThat(run(1, "declare-new 5")).contains("a silent host may have its data");
+        seeds.remove(service(2));
+
+        String plan = planId(await("declare-new 5", "The members [2] would vote"));
+        assertThat(run(1, "declare-new 5 --confirm yes")).contains("is not the ID of a plan");
+        assertThat(run(1, "declare-new 5 --confirm 00000000")).contains("mistyped");
+        assertThat(host(2).node(5).orElseThrow().status().votes()).isFalse();
+        await("declare-new 5 -w json --confirm " + plan,
+                "\"waiting\":[\"2\"],\"hosts\":[\"1\",\"2\"]");
+
+        write("first");
+        assertThat(run(1, "declare-new 5")).contains("host 1 has its log");
+    }
+
+    @Test
+    void hostThatOnlyTheOperatorKnowsRefutesThatAGroupIsNew() throws IOException {
+        markLossOfSecondHost();
+        open(AdminAccess.loopback());
+        host(1).start(alone(1), new MemoryStateMachine<>(new LastWord()));
+        write("first");
+        host(1).stop(5).join();
+        host(1).destroy(5);
+        host(2).start(alone(2), new MemoryStateMachine<>(new LastWord()));
+
+        assertThat(run(1, "declare-new 5")).contains("host 1 has seen an election");
+    }
+
     private void begin(AdminAccess access) throws IOException {
+        open(access);
+        start(1, GroupStart.NEW);
+        start(2, GroupStart.NEW);
+        write("first");
+        await("list -w json", "\"problems\":[]");
+    }
+
+    private void markLossOfSecondHost() throws IOException {
+        Files.createFile(Files.createDirectories(folder.resolve("host2/wal")).resolve("lost-data"));
+    }
+
+    private void open(AdminAccess access) throws IOException {
         HostPort anyPort = new HostPort("127.0.0.1", 0);
         for (long id = 1; id <= 2; id++) {
             hosts.put(id, RaftHost.builder(7, id, folder.resolve("host" + id))
@@ -141,11 +192,8 @@ class GroupsOutageTest {
                     .open());
             services.put(id, ClientService.builder(host(id), anyPort).admin(access)
                     .addresses(member -> service(member.id())).open());
+            seeds.add(service(id));
         }
-        start(1, GroupStart.NEW);
-        start(2, GroupStart.NEW);
-        write("first");
-        await("list -w json", "\"problems\":[]");
     }
 
     /* The timeouts are short, because each plan waits for them. */
@@ -156,6 +204,10 @@ class GroupsOutageTest {
                 .builder(5, how, List.of(Member.of(1, address(1)), Member.of(2, address(2))))
                 .tick(Duration.ofMillis(20)).proposalTimeout(Duration.ofMillis(400)).build(),
                 new MemoryStateMachine<>(state));
+    }
+
+    private GroupConfig alone(long id) {
+        return GroupConfig.builder(5, GroupStart.NEW, List.of(Member.of(id, address(id)))).build();
     }
 
     private void write(String word) {
@@ -173,6 +225,10 @@ class GroupsOutageTest {
     private String plan() {
         String text = await("recover 5 --member 1", "Nothing has changed yet");
         assertThat(text).contains("the host of the missing member 2 is up");
+        return planId(text);
+    }
+
+    private static String planId(String text) {
         return Pattern.compile("--confirm (\\S+)").matcher(text).results().findFirst().orElseThrow()
                 .group(1);
     }
@@ -197,8 +253,9 @@ class GroupsOutageTest {
     }
 
     private Transcript.Ran launch(String arguments) {
+        String named = String.join(",", seeds.stream().map(HostPort::toString).toList());
         return Program.inThisJvm("", List.of(
-                ("groups " + arguments + " --cluster-id 7 --hosts " + service(1) + "," + service(2))
+                ("groups " + arguments + " --cluster-id 7 --hosts " + named)
                         .split(" ", -1)));
     }
 

@@ -189,6 +189,36 @@ public final class AdminClient {
         return new RemoteRecovery(client, group, showOnAllHosts(group), timeout);
     }
 
+    /**
+     * Checks whether a group that waits with {@link GroupProblem#LOST_DATA} may be new. It changes nothing. It asks the seeds, all hosts that
+     * they know, and so on. Throws if one of them is silent or has evidence that the group has had a leader, or if no founder waits.
+     */
+    public PlannedDeclaration planDeclaration(long group)
+            throws AdminException, InterruptedException {
+        return declaration(group).plan();
+    }
+
+    /**
+     * Lets the waiting founders of a running group vote, like {@code RaftHost.declareNew}. <b>If the group has run before, it loses its
+     * writes.</b> The call repeats the checks of {@link #planDeclaration}, so you may retry; it throws once the group has a leader.
+     *
+     * @param planId the {@link PlannedDeclaration#id} of the plan that you accept
+     * @return the plan that the hosts have carried out
+     * @throws IllegalArgumentException if {@code planId} is malformed
+     */
+    public PlannedDeclaration declareNew(long group, String planId)
+            throws AdminException, InterruptedException {
+        if (!planId.matches("[0-9a-f]{8}")) {
+            throw new IllegalArgumentException(
+                    "\"" + planId + "\" is not the ID of a plan, which looks like 89abcdef");
+        }
+        return declaration(group).confirm(planId);
+    }
+
+    private RemoteDeclaration declaration(long group) throws AdminException, InterruptedException {
+        return new RemoteDeclaration(client, group, showOnAllHosts(group), seeds, timeout);
+    }
+
     private GroupSurvey survey(AdminCall.Verb verb, long group, List<HostPort> first)
             throws AdminException, InterruptedException {
         return new Surveyor(client,

@@ -153,7 +153,8 @@ public final class RaftHost implements AutoCloseable {
      *
      * <p>A host that has ever lost its disk or its log cannot tell a new group from a lost one. Without this call, its member reports
      * {@link GroupProblem#LOST_DATA}, and votes only after a leader has repaired it. If the other founders are no majority, the group waits:
-     * stop it, make this call, and start it again. The child of a {@linkplain #create(GroupConfig, int, StateWriter) split} needs no call.
+     * stop it, make this call, and start it again, or run {@code jangada groups declare-new}.
+     * The child of a {@linkplain #create(GroupConfig, int, StateWriter) split} needs no call.
      *
      * <p>After {@link #destroy}, the call is about the next generation. It deletes nothing, and may block. Repeat it if the host restarts
      * before the group has a log. If a peer remembers that this member has voted in the group, the member waits for its repair nevertheless.
@@ -245,6 +246,11 @@ public final class RaftHost implements AutoCloseable {
      */
     public void discard(long group) throws IOException {
         opening.host().get().lifeCycle().discard(group);
+    }
+
+    /** For {@code GroupInternals}. */
+    OpenHost running() {
+        return opening.host().get();
     }
 
     /** The ID of this member's cluster. */

@@ -126,17 +126,25 @@ class RecoverySpecTest {
     @ParameterizedTest
     @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
     @CsvSource(delimiter = ';', value = {"record; {a,b,c}", "ask; {a,b,c}", "return; {a,b,c}",
-        "unused; {a,b,c}", "same; {a}", "proof; {a,b,c}"})
+        "unused; {a,b,c}", "same; {a}", "proof; {a,b,c}", "survey; {a,b,c}", "run; {a,b,c}"})
     void foundingNeedsEachGuard(String guard, String nextFounders) throws Exception {
-        String model = with(model("Founding.cfg"), "NextFounders = " + nextFounders);
+        String model = with(model("Founding.cfg"), "NextFounders = " + nextFounders)
+                .replace(" NoFounderStopsTooEarly", "");
 
         assertThat(check("Founding", without(model, guard)))
                 .contains("Invariant OneHistoryAGeneration is violated");
     }
 
-    /** The first model has rivals, and the second one elections and moves. */
+    @Test
+    void founderThatStopsForAnEarlierGenerationStopsTooEarly() throws Exception {
+        assertThat(check("Founding", without(model("Founding.cfg"), "later")))
+                .contains("Invariant NoFounderStopsTooEarly is violated");
+    }
+
+    /** The first model has rivals, the second one elections and moves, and the third one members that do not know each other. */
     @ParameterizedTest
-    @ValueSource(strings = {"RecoveriesMax = 2", "TermMax = 1, RecoveriesMax = 1"})
+    @ValueSource(strings = {"RecoveriesMax = 2", "TermMax = 1, RecoveriesMax = 1",
+        "FirstVoters = {1,2}, LogMax = 2, RecoveriesMax = 1"})
     void recoveryInPlaceLosesOnlyWhatItReports(String bounds) throws Exception {
         assertThat(check("RecoveryInPlace", with(model("RecoveryInPlace.cfg"), bounds)))
                 .contains(HOLDS);
@@ -154,6 +162,7 @@ class RecoverySpecTest {
     @CsvSource(delimiter = ';', textBlock = """
             tail;   RecoveriesMax = 1;                          TheReportIsTrue
             best;   LogMax = 2, RecoveriesMax = 1;              NoSurvivorKnewMore
+            all;    FirstVoters = {1,2}, LogMax = 2, RecoveriesMax = 1; NoSurvivorKnewMore
             range;  TermMax = 1, LogMax = 2, RecoveriesMax = 1; OneHistoryAGeneration
             rank;   LogMax = 2;                                 OneHistoryAGeneration
             above;  RecoveriesMax = 2;                          ARecoveryServes

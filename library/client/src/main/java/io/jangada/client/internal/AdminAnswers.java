@@ -10,6 +10,7 @@ import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.StateComparison;
+import io.jangada.raftnode.status.internal.Declaration;
 import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.status.internal.StateChecksums;
 import io.jangada.raftnode.wire.internal.FieldReader;
@@ -66,6 +67,13 @@ public final class AdminAnswers {
                 .toBytes();
     }
 
+    public static Bytes encode(Declaration plan) {
+        FieldWriter out = new FieldWriter().sizedBytes(Bytes.utf8(plan.id()))
+                .int32(plan.generation());
+        return out.list(plan.founders(), out::int64).list(plan.waiting(), out::int64)
+                .list(plan.hosts(), out::int64).toBytes();
+    }
+
     private static Bytes encode(GroupDetails details) {
         RaftStatus status = details.status();
         FieldWriter out = new FieldWriter().int64(details.group()).int32(details.generation())
@@ -108,6 +116,10 @@ public final class AdminAnswers {
 
     public static AppliedState snapshot(FieldReader in) {
         return new AppliedState(in.entryId(), members(in));
+    }
+
+    public static Declaration declaration(FieldReader in) {
+        return new Declaration(in.sizedBytes().toUtf8(), in.int32(), ids(in), ids(in), ids(in));
     }
 
     private static GroupDetails details(FieldReader in) {

@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param leaving the member that a move or a removal takes out; otherwise 0
  * @param members the member that is added or updated, or that gets the leadership; otherwise empty
- * @param name the name of an export, or the {@link PlanId} of a recovery; otherwise empty
+ * @param name the name of an export, or the ID of a confirmed plan; otherwise empty
  * @param within how long the host may wait for other members
  */
 public record AdminCall(Verb verb, long leaving, List<Member> members, String name,
@@ -25,7 +25,7 @@ public record AdminCall(Verb verb, long leaving, List<Member> members, String na
 
     /** The protocol carries the names. {@code LIST} describes a page of groups, from the request's on. */
     public enum Verb {
-        LIST, SHOW, ADD_VOTER, ADD_LEARNER, REMOVE, MOVE, TRANSFER, SNAPSHOT, EXPORT, COMPARE, UPDATE, PLAN_RECOVERY, RECOVER
+        LIST, SHOW, ADD_VOTER, ADD_LEARNER, REMOVE, MOVE, TRANSFER, SNAPSHOT, EXPORT, COMPARE, UPDATE, PLAN_RECOVERY, RECOVER, PLAN_DECLARATION, DECLARE_NEW
     }
 
     public AdminCall {

@@ -20,6 +20,7 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.TransferResult;
+import io.jangada.raftnode.internal.GroupInternals;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -92,6 +93,12 @@ final class Administration {
                     + " from=" + caller);
             return recoveries.confirm(group, plan);
         }
+        if (call.verb() == AdminCall.Verb.PLAN_DECLARATION) {
+            LOGGER.log(Level.INFO,
+                    "administration call=PLAN_DECLARATION group=" + group + " from=" + caller);
+            return GroupInternals.planDeclaration(host, group)
+                    .thenApply(plan -> done(AdminAnswers.encode(plan)));
+        }
         RaftNode<?> node = host.node(group).orElse(null);
         if (node == null) {
             return failed(Failure.NOT_HERE, "the host has not started group " + group);
@@ -118,7 +125,9 @@ final class Administration {
                     .thenApply(found -> done(AdminAnswers.encode(found)));
             case PLAN_RECOVERY ->
                 node.planRecovery().thenApply(plan -> done(PlanSummary.of(host, plan).answer()));
-            case LIST, SHOW, RECOVER ->
+            case DECLARE_NEW -> GroupInternals.declareNew(host, group, call.name())
+                    .thenApply(plan -> done(AdminAnswers.encode(plan)));
+            case LIST, SHOW, RECOVER, PLAN_DECLARATION ->
                 throw new IllegalStateException(call.verb() + " needs no node");
         };
     }

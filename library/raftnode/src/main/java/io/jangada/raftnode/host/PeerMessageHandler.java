@@ -96,9 +96,19 @@ final class PeerMessageHandler implements NetworkListener {
                 reply.accept(new PeerMessage.Answer(asked.number(),
                         group(asked.group()).map(node -> RecoveryPlanner.logEnd(node, from))
                                 .orElse(Bytes.EMPTY)));
+            case PeerMessage.HistoryWanted asked -> answer(asked.number(), reply,
+                    new NewGroups(host).history(asked.group(), asked.generation(), asked.route()));
+            case PeerMessage.DeclaredNew told -> answer(told.number(), reply,
+                    new NewGroups(host).accept(told.group(), told.first(), told.run()));
             case PeerMessage.Superseded notice -> recoveries.receive(notice, reply);
             case PeerMessage.LineageKnown known -> recoveries.receive(from, known);
         }
+    }
+
+    private static void answer(long number, Consumer<PeerMessage> reply,
+            CompletableFuture<Bytes> body) {
+        CompletableFuture<?> unusedEnd = body
+                .thenAccept(known -> reply.accept(new PeerMessage.Answer(number, known)));
     }
 
     /* All groups wake if the peer now runs another kind of release, or if the state of its disk has changed. */

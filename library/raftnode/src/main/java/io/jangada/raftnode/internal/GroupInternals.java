@@ -5,14 +5,18 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ReadResult;
+import io.jangada.raftnode.host.NewGroups;
+import io.jangada.raftnode.host.OpenHost;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Laziness;
+import io.jangada.raftnode.status.internal.Declaration;
 import io.jangada.raftnode.trace.internal.Inside;
 import io.jangada.raftnode.trace.internal.LogListener;
 import java.lang.reflect.Method;
@@ -27,7 +31,8 @@ import java.util.function.Predicate;
  */
 public final class GroupInternals {
     /** The method is not public, because it would then be API. Code of the same module may still look it up. */
-    private static final Method RUNNING = runningMethod();
+    private static final Method RUNNING = runningMethod(RaftNode.class);
+    private static final Method RUNNING_HOST = runningMethod(RaftHost.class);
 
     private final RunningNode<?> node;
 
@@ -35,9 +40,9 @@ public final class GroupInternals {
         this.node = node;
     }
 
-    private static Method runningMethod() {
+    private static Method runningMethod(Class<?> type) {
         try {
-            Method method = RaftNode.class.getDeclaredMethod("running");
+            Method method = type.getDeclaredMethod("running");
             method.setAccessible(true);
             return method;
         } catch (NoSuchMethodException missing) {
@@ -47,8 +52,12 @@ public final class GroupInternals {
 
     /** The internals of {@code node}. This opens a host that is only prepared, as most methods of the node do. */
     public static GroupInternals of(RaftNode<?> node) {
+        return new GroupInternals((RunningNode<?>) invoke(RUNNING, node));
+    }
+
+    private static Object invoke(Method method, Object target) {
         try {
-            return new GroupInternals((RunningNode<?>) RUNNING.invoke(node));
+            return method.invoke(target);
         } catch (ReflectiveOperationException failed) {
             throw failed.getCause() instanceof RuntimeException cause
                     ? cause
@@ -60,6 +69,17 @@ public final class GroupInternals {
     @SuppressWarnings("unchecked") // A node and its running node have the same results.
     public static <R> RemoteSessions<R> sessions(RaftNode<R> node) {
         return new RemoteSessions<>((RunningNode<R>) of(node).node);
+    }
+
+    /** Checks with all known hosts whether {@code group} may be new. {@code host} need not have it. The future fails with a refusal. */
+    public static CompletableFuture<Declaration> planDeclaration(RaftHost host, long group) {
+        return new NewGroups((OpenHost) invoke(RUNNING_HOST, host)).plan(group);
+    }
+
+    /** Repeats that check, and lets the waiting founders vote if the plan still has {@code planId}. */
+    public static CompletableFuture<Declaration> declareNew(RaftHost host, long group,
+            String planId) {
+        return new NewGroups((OpenHost) invoke(RUNNING_HOST, host)).declare(group, planId);
     }
 
     /** Names the generation of a member's log. Logs with different names do not belong to the same history. */

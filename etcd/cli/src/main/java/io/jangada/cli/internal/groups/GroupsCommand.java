@@ -157,6 +157,16 @@ public final class GroupsCommand {
                 admin -> RecoveryOutputs.recovered(group, confirmed, admin.recover(group, plan)));
     }
 
+    @Command(name = "declare-new", description = "Check with all hosts whether a group that waits with lost-data may be new. Lets its founders vote only with --confirm.", mixinStandardHelpOptions = true)
+    int declareNew(@Mixin GroupsOptions options,
+            @Parameters(paramLabel = "GROUP", description = GROUP) long group,
+            @Option(names = "--confirm", paramLabel = "PLAN", description = "Confirm that the group has never run, and execute this plan.") @Nullable String plan)
+            throws IOException, InterruptedException {
+        return options.run(admin -> plan == null
+                ? DeclarationOutputs.plan(group, admin.planDeclaration(group))
+                : DeclarationOutputs.declared(group, admin.declareNew(group, plan)));
+    }
+
     private static Member member(String name, String id, String address) {
         return new Member(GroupsOptions.id(name, id), List.of(GroupsOptions.address(address)));
     }

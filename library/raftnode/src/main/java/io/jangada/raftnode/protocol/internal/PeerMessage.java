@@ -6,6 +6,7 @@ import static io.jangada.raftnode.wire.internal.ProtocolVersion.V2;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V3;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V4;
 import static io.jangada.raftnode.wire.internal.ProtocolVersion.V5;
+import static io.jangada.raftnode.wire.internal.ProtocolVersion.V6;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
@@ -65,7 +66,12 @@ public sealed interface PeerMessage {
                 new Kind<>(23, V5, LineageKnown.class,
                         in -> new LineageKnown(Run.read(in), in.int64(), Lineage.read(in))),
                 new Kind<>(24, V5, ChangeWanted.class,
-                        in -> new ChangeWanted(in.int64(), in.int64(), VoterChange.read(in)))));
+                        in -> new ChangeWanted(in.int64(), in.int64(), VoterChange.read(in))),
+                new Kind<>(28, V6, HistoryWanted.class,
+                        in -> new HistoryWanted(in.int64(), in.int64(), in.int32(),
+                                in.list(GroupHistory.HOSTS_MAX, in::int64))),
+                new Kind<>(29, V6, DeclaredNew.class,
+                        in -> new DeclaredNew(in.int64(), in.int64(), in.entryId(), Run.read(in)))));
 
         private Tags() {}
     }
@@ -450,6 +456,34 @@ public sealed interface PeerMessage {
         @Override
         public void write(FieldWriter out) {
             out.int64(number).int64(group);
+        }
+    }
+
+    /**
+     * Asks what a host knows of a group's past. The {@link Answer} has a {@link GroupHistory}, or is empty if that host is silent.
+     *
+     * @param route empty if the receiver answers; otherwise it relays the question along these hosts, and the last one answers
+     */
+    record HistoryWanted(long number, long group, int generation,
+            List<Long> route) implements PeerMessage {
+        public HistoryWanted {
+            route = List.copyOf(route);
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(number).int64(group).int32(generation).list(route, out::int64);
+        }
+    }
+
+    /**
+     * Tells the receiver's {@code run} that an operator has declared the group new whose log begins after {@code first}. The {@link Answer} is
+     * empty if the receiver has restarted, or does not run the group.
+     */
+    record DeclaredNew(long number, long group, EntryId first, Run run) implements PeerMessage {
+        @Override
+        public void write(FieldWriter out) {
+            run.write(out.int64(number).int64(group).entryId(first));
         }
     }
 

@@ -63,6 +63,8 @@ class PeerMessageTest {
                     new VoterChange(VoterChange.Verb.MOVE, 3, 4, ADDRESSES, Duration.ofSeconds(9))),
             RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
+            new PeerMessage.HistoryWanted(-5, 7, 2, List.of(4L, 3L)),
+            new PeerMessage.DeclaredNew(-5, 7, new EntryId(1, 1), new Run(3, -9)),
             new PeerMessage.LeaderAnswer(9, 1, Set.of(4L), Set.of(7L)));
     /** The kinds and fields that version 3 has added. */
     private static final Map<String, PeerMessage> OF_THIRD_VERSION = Map.of(

@@ -1,0 +1,64 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.wal.StoredGroup;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Searches one host for signs that a generation of a group has had a leader. Finding none proves nothing, because the host may have lost
+ * them. Immutable. The search blocks.
+ */
+record LeaderEvidence(OpenHost host, long group, int generation) {
+    /** The first sign, in words that follow the host's name. */
+    Optional<String> find() {
+        try {
+            return inOwnData(host.writer.stored(group)).or(this::inRecords);
+        } catch (IOException unreadable) {
+            return Optional.of("cannot read its files: " + unreadable);
+        }
+    }
+
+    private Optional<String> inOwnData(StoredGroup stored) throws IOException {
+        long term = stored.hardState().term();
+        if (Generations.isPastStart(new EntryId(stored.mark().id().term(), stored.lastIndex()))) {
+            return Optional.of("has its log up to index " + stored.lastIndex());
+        }
+        if (Generations.of(term) > generation) {
+            return Optional.of("has the later generation " + Generations.of(term));
+        }
+        if (Generations.of(term) == generation && Generations.hasCampaigned(term)
+                && !mayCampaignAlone(stored)) {
+            return Optional.of("has seen an election, in term " + term);
+        }
+        Remains remains = new Remains(host.snapshots);
+        return remains.isDropped(stored) || remains.showRunOf(stored, 0)
+                ? Optional.of("has snapshots or other files of it")
+                : Optional.empty();
+    }
+
+    /* With pre-votes, only a majority raises a term. Without them, a founder does so for as long as it waits. */
+    private boolean mayCampaignAlone(StoredGroup stored) {
+        return stored.lastIndex() > 0
+                && host.node(group).filter(node -> !node.group().config().preVote()).isPresent();
+    }
+
+    private Optional<String> inRecords() {
+        if (host.generations.of(group).reaches(Generations.emptyStart(generation).term())) {
+            return Optional.of("knows of its recovery from a lost majority");
+        }
+        if (host.formerGroups.all().stream()
+                .anyMatch(last -> last.group() == group && showsLeader(last.at()))) {
+            return Optional.of("remembers that it has moved to other hosts");
+        }
+        return host.ledger.positions(group).stream().anyMatch(this::showsLeader)
+                ? Optional.of("remembers that a peer had entries of it")
+                : Optional.empty();
+    }
+
+    private boolean showsLeader(EntryId position) {
+        return Generations.of(position.term()) >= generation && Generations.isPastStart(position);
+    }
+}

@@ -1,0 +1,191 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.AskResult;
+import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.GroupHistory;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.status.internal.Declaration;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import io.jangada.wal.SnapshotMark;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Lets an operator declare a running group new, so that founders on hosts with a loss vote without a repair (ADR 38). No host can prove
+ * that a group is new, but any host may refute it. So all known hosts must answer, and none may have {@link LeaderEvidence}.
+ *
+ * <p>Immutable. No method blocks. A refusal fails the future with an {@link IllegalStateException}.
+ */
+public record NewGroups(OpenHost host) {
+    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
+    private static final Bytes ACCEPTED = new FieldWriter().flag(true).toBytes();
+
+    /** Asks all known hosts, and changes nothing. */
+    public CompletableFuture<Declaration> plan(long group) {
+        int generation = generation(group);
+        return survey(group, generation).thenApply(answers -> judge(group, generation, answers));
+    }
+
+    /** Plans again, and tells the waiting founders if the plan still has the ID {@code confirmed}. */
+    public CompletableFuture<Declaration> declare(long group, String confirmed) {
+        int generation = generation(group);
+        return survey(group, generation).thenCompose(answers -> {
+            Declaration plan = judge(group, generation, answers);
+            if (!plan.id().equals(confirmed)) {
+                throw refusal(group, "the plan " + confirmed
+                        + " is outdated, mistyped or for another group: plan again");
+            }
+            return tellFounders(group, answers).thenApply(ignored -> plan);
+        });
+    }
+
+    private int generation(long group) {
+        return Generations.of(host.writer.stored(group).hardState().term());
+    }
+
+    private CompletableFuture<Map<Long, GroupHistory>> survey(long group, int generation) {
+        return new HistorySurvey(route -> history(group, generation, route))
+                .beginAt(host.settings.memberId());
+    }
+
+    private static Declaration judge(long group, int generation, Map<Long, GroupHistory> answers) {
+        answers.forEach((id, history) -> {
+            if (!history.evidence().isEmpty()) {
+                throw refusal(group, "it may have had a leader, since host "
+                        + Long.toHexString(id) + " " + history.evidence());
+            }
+        });
+        List<Long> silent = answers.values().stream().flatMap(one -> one.known().stream())
+                .filter(id -> !answers.containsKey(id)).distinct().sorted().toList();
+        if (!silent.isEmpty()) {
+            throw refusal(group, "the hosts " + hex(silent) + " may have its data, and are silent."
+                    + " Start them, upgrade them if they run release 0.5.0 or older,"
+                    + " or remove them from all groups");
+        }
+        return new Declaration(planId(group, generation, answers), generation,
+                founders(group, answers), ids(answers, GroupHistory::waits),
+                List.copyOf(answers.keySet()));
+    }
+
+    /* Founders with different lists could elect two leaders. */
+    private static List<Long> founders(long group, Map<Long, GroupHistory> answers) {
+        Map<Long, GroupHistory> begun = new TreeMap<>(answers);
+        begun.values().removeIf(one -> one.founders().isEmpty());
+        if (begun.values().stream().map(NewGroups::describeStart).distinct().count() > 1) {
+            throw refusal(group, begun.entrySet().stream()
+                    .map(one -> "host " + Long.toHexString(one.getKey()) + " has "
+                            + describeStart(one.getValue()))
+                    .collect(Collectors.joining("; ", "its founders disagree: ", "")));
+        }
+        return begun.values().stream().map(GroupHistory::founders).findFirst().orElse(List.of());
+    }
+
+    private static String describeStart(GroupHistory history) {
+        return Generations.describe(Generations.range(history.first().term()))
+                + " with the founders " + hex(history.founders());
+    }
+
+    private static String planId(long group, int generation, Map<Long, GroupHistory> answers) {
+        FieldWriter out = new FieldWriter().int64(group).int32(generation);
+        out.map(answers, history -> history.run().write(out.list(history.founders(), out::int64)));
+        return "%08x".formatted(FieldWriter.checksum(out.toBytes().asByteBuffer()));
+    }
+
+    private CompletableFuture<Void> tellFounders(long group, Map<Long, GroupHistory> answers) {
+        Map<Long, CompletableFuture<Bytes>> told = new TreeMap<>();
+        answers.forEach((id, history) -> {
+            if (history.waits()) {
+                told.put(id, id == host.settings.memberId()
+                        ? accept(group, history.first(), history.run())
+                        : ask(id, number -> new PeerMessage.DeclaredNew(number, group,
+                                history.first(), history.run())));
+            }
+        });
+        return CompletableFuture.allOf(told.values().toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> {
+                    List<Long> missed = ids(told, answer -> !answer.join().equals(ACCEPTED));
+                    if (!missed.isEmpty()) {
+                        throw new IllegalStateException("the founders " + hex(missed)
+                                + " have not confirmed the declaration: plan again if group "
+                                + group + " elects no leader");
+                    }
+                });
+    }
+
+    /** Answers or relays a {@link PeerMessage.HistoryWanted}. */
+    CompletableFuture<Bytes> history(long group, int generation, List<Long> route) {
+        return route.isEmpty()
+                ? CompletableFuture.supplyAsync(() -> ownHistory(group, generation).encode(),
+                        host.fileWork)
+                : ask(route.getFirst(), number -> new PeerMessage.HistoryWanted(number, group,
+                        generation, route.subList(1, route.size())));
+    }
+
+    private GroupHistory ownHistory(long group, int generation) {
+        SnapshotMark first = host.writer.stored(group).mark();
+        Set<Long> known = host.peers.all();
+        known.addAll(host.peers.book().ids()); // The members of groups that have not started.
+        known.remove(host.settings.memberId());
+        return new GroupHistory(host.memberFile.saved().run(),
+                new LeaderEvidence(host, group, generation).find().orElse(""), first.id(),
+                first.confState().voters().stream().sorted().toList(),
+                host.node(group).filter(node -> waits(node, first.id())).isPresent(), known,
+                known.stream().filter(host.peers::isConnected).collect(Collectors.toSet()));
+    }
+
+    /**
+     * Answers a {@link PeerMessage.DeclaredNew}. It may arrive after the group has run and this host has lost another disk, so it names the
+     * run. If a leader has appeared since the survey, the member leaves its repair to that leader.
+     */
+    CompletableFuture<Bytes> accept(long group, EntryId first, Run run) {
+        return CompletableFuture.supplyAsync(() -> {
+            RunningNode<?> node = host.groups.get(group);
+            if (node == null || node.group().isStopped()
+                    || !run.equals(host.memberFile.saved().run())) {
+                return Bytes.EMPTY;
+            }
+            if (waits(node, first)) {
+                host.lossScope.declareNew(group);
+                node.recovery().votingRight().declaredNew();
+            }
+            return ACCEPTED;
+        }, host.nodeLoop);
+    }
+
+    private boolean waits(RunningNode<?> node, EntryId first) {
+        RaftStatus status = node.status();
+        return node.isOpen() && !status.stopped() && host.memberFile.has(node.group().id())
+                && status.leader() == 0 && status.last().equals(first) && first.index() > 0
+                && !Generations.isPastStart(first) && node.recovery().fence().isOwn(first.term());
+    }
+
+    private CompletableFuture<Bytes> ask(long peer, LongFunction<PeerMessage> question) {
+        return host.questions.ask(peer, question, ANSWER_WITHIN).thenApply(
+                result -> result instanceof AskResult.Answered(Bytes body) ? body : Bytes.EMPTY);
+    }
+
+    private static <T> List<Long> ids(Map<Long, T> byHost, Predicate<T> condition) {
+        return byHost.entrySet().stream().filter(one -> condition.test(one.getValue()))
+                .map(Map.Entry::getKey).toList();
+    }
+
+    private static List<String> hex(List<Long> ids) {
+        return ids.stream().map(Long::toHexString).toList();
+    }
+
+    private static IllegalStateException refusal(long group, String why) {
+        return new IllegalStateException("group " + group + " cannot be declared new: " + why);
+    }
+}
