@@ -196,7 +196,7 @@ Begin(m) ==
 (* The survivor has recovered from a copy of its disk. A member of the first generation names a run that the copy lacks. *)
 \* Class: LossCheck
 LeaveBehind(m, from) ==
-    /\ Runs(m) /\ voters[m] = {m} /\ Gen(from) = 0
+    /\ Runs(m) /\ voters[m] = {m} /\ Gen(m) > 0 /\ Gen(from) = 0
     /\ Gen(from) >= Gen(m) \/ "copy" \notin Guards
     /\ role' = [role EXCEPT ![m] = "behind"]
     /\ UNCHANGED <<term, log, commit, voters, known, stopped, acked, reports>>

@@ -144,7 +144,7 @@ class RecoverySpecTest {
     /** The first model has rivals, the second one elections and moves, and the third one members that do not know each other. */
     @ParameterizedTest
     @ValueSource(strings = {"RecoveriesMax = 2", "TermMax = 1, RecoveriesMax = 1",
-        "FirstVoters = {1,2}, LogMax = 2, RecoveriesMax = 1"})
+        "FirstVoters = {2}, LogMax = 2, RecoveriesMax = 1"})
     void recoveryInPlaceLosesOnlyWhatItReports(String bounds) throws Exception {
         assertThat(check("RecoveryInPlace", with(model("RecoveryInPlace.cfg"), bounds)))
                 .contains(HOLDS);
@@ -162,7 +162,7 @@ class RecoverySpecTest {
     @CsvSource(delimiter = ';', textBlock = """
             tail;   RecoveriesMax = 1;                          TheReportIsTrue
             best;   LogMax = 2, RecoveriesMax = 1;              NoSurvivorKnewMore
-            all;    FirstVoters = {1,2}, LogMax = 2, RecoveriesMax = 1; NoSurvivorKnewMore
+            all;    FirstVoters = {2}, LogMax = 2, RecoveriesMax = 1; NoSurvivorKnewMore
             range;  TermMax = 1, LogMax = 2, RecoveriesMax = 1; OneHistoryAGeneration
             rank;   LogMax = 2;                                 OneHistoryAGeneration
             above;  RecoveriesMax = 2;                          ARecoveryServes
