@@ -32,8 +32,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The addresses of a new member are part of the change. Each member gives them to its network
  * when the change comes into force. A joining member gets the addresses of all others with its
- * first snapshot. The members disconnect from a removed member after an election timeout, so that
- * it can learn of its removal.
+ * first snapshot.
  */
 public final class Membership {
     private final MembershipCalls calls;

@@ -52,7 +52,7 @@ public interface RaftObserver {
 
     /**
      * A peer reports that this member was removed; this member may not have received that entry.
-     * The peers repeat this report. Node loop.
+     * The peers repeat this report. It counts only after an election timeout without a message from a leader. Node loop.
      */
     default void removedBy(long peer) {}
 

@@ -13,6 +13,8 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A removal counts only for its own group, and only until the member is added again. In virtual time. */
 class FalseRemovalTest {
@@ -89,5 +91,145 @@ class FalseRemovalTest {
         hosts.pause();
 
         assertThat(hosts.removals).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laggingHostElectsAVoterThatHasReturned(boolean restarts) throws IOException {
+        Hosts hosts = withoutThird();
+        if (restarts) {
+            hosts.crash(2);
+        }
+        hosts.cluster.loses = parcel -> parcel.to() == 2;
+        addThirdAgain(hosts);
+        hosts.done(hosts.node(1, 1).membership().remove(4));
+        hosts.write(1, 1, "one");
+        hosts.crash(1);
+        if (restarts) {
+            hosts.open(2);
+            hosts.startStored(2);
+            hosts.pause();
+        }
+
+        hosts.cluster.loses = parcel -> false;
+
+        hosts.awaitLines(2, 1, "one");
+        assertThat(hosts.removals).doesNotContain(List.of(3L, 1L));
+    }
+
+    /** A host of an earlier release refuses every member whose removal it has applied. */
+    @Test
+    void refusalsCountOnlyIfTheyLeaveNoQuorum() throws IOException {
+        Hosts hosts = threeVoters();
+        hosts.cluster.loses = parcel -> parcel.message().isPresent();
+
+        hosts.host(2).network().removePeer(3);
+        hosts.pause();
+        assertThat(hosts.removals).isEmpty();
+
+        hosts.host(1).network().removePeer(3);
+        hosts.pause();
+        assertThat(hosts.removals).containsExactly(List.of(3L, 1L));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    void leaderAndItsFollowerIgnoreANotice(long id) throws IOException {
+        Hosts hosts = threeVoters();
+
+        hosts.host(2).network().sendNote(id, new PeerMessage.Removed(1, 0).encode());
+        hosts.pause();
+
+        assertThat(hosts.removals).isEmpty();
+    }
+
+    @Test
+    void leaderEndsAReportedRemoval() throws IOException {
+        Hosts hosts = threeVoters();
+        hosts.cluster.loses = parcel -> parcel.to() == 3 && parcel.message().isPresent();
+        hosts.pause();
+        hosts.host(2).network().sendNote(3, new PeerMessage.Removed(1, 0).encode());
+        hosts.cluster.await(() -> !hosts.removals.isEmpty(), "the report");
+
+        hosts.cluster.loses = parcel -> false;
+        hosts.pause();
+
+        assertThat(hosts.node(3, 1).details().problems()).isEmpty();
+    }
+
+    @Test
+    void memberWithoutALeaderIgnoresANoticeFromBeforeItsReturn() throws IOException {
+        Hosts hosts = withoutThird();
+        Bytes notice = new PeerMessage.Removed(1, hosts.node(1, 1).status().applied()).encode();
+        addThirdAgain(hosts);
+        hosts.cluster.loses = parcel -> parcel.message().isPresent();
+        hosts.pause();
+
+        hosts.host(2).network().sendNote(3, notice);
+        hosts.pause();
+
+        assertThat(hosts.removals).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3})
+    void wipedMemberReplaysAnOldRemovalWithoutHarm(long wiped) throws IOException {
+        Hosts hosts = withoutThird();
+        addThirdAgain(hosts);
+        for (int i = 0; i < 2; i++) {
+            hosts.pause();
+            hosts.wipe(wiped);
+            hosts.start(wiped, keepingItsLog());
+            hosts.awaitVote(wiped, 1);
+        }
+
+        assertThat(hosts.removals).isEmpty();
+        assertThat(hosts.lead(3, 1).details().problems()).isEmpty();
+    }
+
+    @Test
+    void formerHostDoesNotJudgeAWipedMember() throws IOException {
+        Hosts hosts = withoutThird();
+        hosts.done(hosts.node(1, 1).membership().remove(4));
+        addThirdAgain(hosts);
+        hosts.crash(1);
+        hosts.crash(2);
+
+        hosts.wipe(3);
+        hosts.start(3, keepingItsLog());
+        hosts.cluster.loops.runFor(Cluster.LONG);
+
+        assertThat(hosts.removals).doesNotContain(List.of(3L, 1L));
+    }
+
+    private static Hosts threeVoters() throws IOException {
+        Hosts hosts = new Hosts(3);
+        hosts.begin(1, 1, 2, 3);
+        hosts.lead(1, 1);
+        hosts.pause();
+        return hosts;
+    }
+
+    /** Member 1 leads 2 and 4. All have applied the removal of 3, which has destroyed the group. */
+    private static Hosts withoutThird() throws IOException {
+        Hosts hosts = new Hosts(4);
+        for (long id = 1; id <= 4; id++) {
+            hosts.start(id, keepingItsLog());
+        }
+        hosts.done(hosts.lead(1, 1).membership().remove(3));
+        hosts.destroy(1, 3);
+        hosts.pause();
+        hosts.removals.clear();
+        return hosts;
+    }
+
+    private static GroupConfig keepingItsLog() {
+        return GroupConfig.builder(1, NEW, List.of(member(1), member(2), member(3), member(4)))
+                .limits(Cluster.LIMITS).build();
+    }
+
+    private static void addThirdAgain(Hosts hosts) throws IOException {
+        hosts.start(3, config(1, JOIN, 1, 3));
+        hosts.done(hosts.node(1, 1).membership().addVoter(member(3), Cluster.LONG));
     }
 }

@@ -114,7 +114,8 @@ class MemberAddressesTest {
 
         assertThat(cluster.result(cluster.node(cluster.leader()).membership().remove(4)))
                 .isInstanceOf(ChangeResult.Done.class);
-        cluster.loops.runFor(A_WHILE);
+        cluster.stop(4);
+        cluster.loops.runFor(Duration.ofSeconds(32));
         for (long id = 1; id <= 3; id++) {
             assertThat(cluster.peers(id).addresses).doesNotContainKey(4L);
         }

@@ -197,16 +197,13 @@ class OneCallMembershipTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /**
-     * The remaining members disconnect before the old leader learns of the commit. It learns of its
-     * removal when they refuse its connections.
-     */
+    /** The old leader never learns of the commit, so its peers must tell it of its removal. */
     @Test
     void aLeaderThatIsRemovedAndDoesNotHearOfItIsAnswered() throws Exception {
         Cluster cluster = Cluster.of(3);
         long old = cluster.awaitLeader();
         cluster.write(old, "a");
-        cluster.loses = parcel -> parcel.to() == old
+        cluster.loses = parcel -> parcel.to() == old && parcel.message().isPresent()
                 && cluster.node(old).status().confState().learners().contains(old);
         CompletableFuture<ChangeResult> removal = membership(cluster, old).remove(old);
         cluster.await(() -> isRemoved(cluster, old), "the removal");

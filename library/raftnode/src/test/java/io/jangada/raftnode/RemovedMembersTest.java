@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Peers;
@@ -115,6 +116,25 @@ class RemovedMembersTest {
         assertThat(heardOfShared).as("a group of which it is a member").isEmpty();
         assertThat(cluster.result(shared.propose(Journal.line("line"))))
                 .isInstanceOf(ProposalResult.Applied.class);
+    }
+
+    @Test
+    void finalRemovalIsToldByOneRefusal() throws Exception {
+        Hosts hosts = new Hosts(3);
+        hosts.begin(1, 1, 2, 3);
+        GroupInternals.of(hosts.lead(1, 1)).makeRemovalsFinal();
+        hosts.crash(3);
+        hosts.done(hosts.node(1, 1).membership().remove(3));
+        hosts.crash(2);
+        hosts.pause();
+
+        hosts.open(3);
+        hosts.startStored(3);
+        GroupInternals.of(hosts.node(3, 1)).makeRemovalsFinal();
+        hosts.pause();
+
+        assertThat(hosts.host(3).network().isConnected(1)).isFalse();
+        assertThat(hosts.removals).containsExactly(List.of(3L, 1L));
     }
 
     /** This happens when a shard moves to another host and back. */

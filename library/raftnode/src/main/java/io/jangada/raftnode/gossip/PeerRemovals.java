@@ -7,6 +7,8 @@ import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.peers.FormerGroups;
 import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.Row;
 import io.jangada.raftnode.reads.Reads;
@@ -32,7 +34,8 @@ import java.util.function.Consumer;
  * member might not yet have applied the change that adds the peer.
  *
  * <p>If the group has moved away from this host, its {@linkplain FormerGroups last members} show the removal. The group may have added the
- * peer again since. So this host speaks only if the peer has had no leader in two rounds.
+ * peer again since, but the peer's log would then reach beyond those members. So this host speaks only if the log ends before them, the peer
+ * has not lost a longer one, and it has had no leader in two rounds.
  *
  * <p>Belongs to the node loop.
  */
@@ -95,7 +98,6 @@ public final class PeerRemovals {
                 && log.index() <= group.storage().lastIndex();
     }
 
-    /* The message comes first: a refusal names no group, so a peer with several groups may doubt it. */
     private void tell(long peer, Group group, Consumer<PeerMessage> reply) {
         reply.accept(new PeerMessage.Removed(group.id(), group.status().membership().index()));
         peers.maybeRefuse(peer);
@@ -123,7 +125,9 @@ public final class PeerRemovals {
         Recovery here = groups.get(last.group());
         boolean isAway = here == null || here.status().isRemoved()
                 || here.status().isStopped();
-        return isAway && last.haveRemoved(peer, ledger.lastReport(peer, last.group()).durable())
+        GroupReport report = ledger.lastReport(peer, last.group());
+        boolean hasOwnLog = report.loss() == null && Generations.isPastStart(report.durable());
+        return isAway && hasOwnLog && last.haveRemoved(peer, report.durable())
                 && heartbeats.row(peer, last.group()).state() != Row.State.FOLLOWS;
     }
 }

@@ -3,7 +3,6 @@ package io.jangada.raftnode.gossip;
 
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupStatus;
@@ -13,10 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Decides for which groups a peer's report of a removal holds. An application may destroy its data on such a report, so a doubtful one
+ * Decides for which groups a refused connection reports a removal. An application may destroy its data on such a report, so a doubtful one
  * does not count. Thread-safe: concurrent collections.
  *
- * <p>A refused connection names no group. It only says that the peer has removed this member from the groups that it ran then.
+ * <p>If removals are final, one refusal is proof. Otherwise it comes from a host of an earlier release. It names no group, and only says that
+ * the peer has once applied a removal of this member.
  */
 public final class RemovalNotices {
     private final Peers peers;
@@ -30,16 +30,6 @@ public final class RemovalNotices {
         this.groups = groups;
     }
 
-    /** Handles a {@code Removed} message. It may have been under way while this member was added again. */
-    public static void receive(Recovery group, long peer, PeerMessage.Removed notice) {
-        GroupStatus status = group.status();
-        long known = status.electorate().index();
-        boolean isOutdated = known == 0 || (notice.index() != 0 && notice.index() < known);
-        if (status.isRemoved() || !isOutdated) {
-            group.inbox().post(new GroupEvent.RemovedBy(peer));
-        }
-    }
-
     /** Records that {@code peer} talks to this member. */
     public void heard(long peer) {
         refusing.remove(peer);
@@ -48,12 +38,11 @@ public final class RemovalNotices {
     /** Handles the refusal of a connection by {@code peer}. */
     public void refusedBy(long peer) {
         refusing.add(peer);
-        if (peers.isShared()) {
-            nodeLoop.execute(() -> groups.stream()
-                    .filter(group -> isShutOut(group, peer))
-                    .forEach(group -> group.inbox().post(new GroupEvent.RemovedBy(peer))));
-        } else { // The peer need not be a known member: it may have joined after the removal.
+        if (peers.areRemovalsFinal()) { // The peer need not be a known member: it may have joined after the removal.
             groups.stream().forEach(group -> group.inbox().post(new GroupEvent.RemovedBy(peer)));
+        } else {
+            nodeLoop.execute(() -> groups.stream().filter(group -> isShutOut(group, peer))
+                    .forEach(group -> group.inbox().post(new GroupEvent.RemovalReported(peer, 0))));
         }
     }
 

@@ -278,6 +278,11 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.LeaderSilent(long leader) -> parts.sleep.countSilence(leader);
             case GroupEvent.ForwardRefused(var why) -> parts.proposals.forwarded().refused(why);
             case GroupEvent.ForwardNotSent(var lost) -> parts.proposals.forwarded().refuse(lost);
+            case GroupEvent.RemovalReported(long peer, long index) -> {
+                if (!parts.sleep.isInTouch()) { // The peer repeats a true report.
+                    parts.group.removalReported(peer, index);
+                }
+            }
             case GroupEvent.RemovedBy(long peer) -> parts.group.removedBy(peer);
             case GroupEvent.RivalHeard(Member leader) -> parts.recovery.rivalHeard(leader);
             case GroupEvent.RecoveryAdvanced(boolean votes) -> parts.group.recoveryAdvanced(votes);
@@ -325,6 +330,9 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         long unusedNow = host.suspendableClock.nanos();
         Group group = parts.group;
         group.tick(parts.log.isOverLimit());
+        if (group.status().isRemoved() && parts.sleep.isInTouch()) {
+            group.dropRemovalReport();
+        }
         parts.all.forEach(part -> part.tick(group.now()));
         host.introductions.touch(group.id());
         boolean isRepairQueued = host.memberFile.isQueued(group.id());

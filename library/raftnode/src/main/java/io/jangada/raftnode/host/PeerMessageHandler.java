@@ -71,8 +71,8 @@ final class PeerMessageHandler implements NetworkListener {
             case PeerMessage.PagesWanted ignored -> host.introductions.pagesWanted(from);
             case PeerMessage.ProposalsRefused refusal ->
                 post(refusal.group(), new GroupEvent.ForwardRefused(refusal));
-            case PeerMessage.Removed removal -> group(removal.group())
-                    .ifPresent(node -> RemovalNotices.receive(node.recovery(), from, removal));
+            case PeerMessage.Removed(long group, long index) ->
+                post(group, new GroupEvent.RemovalReported(from, index));
             case PeerMessage.LeaderOffer offer ->
                 host.nodeLoop.execute(() -> host.balancer.receive(from, offer, reply));
             case PeerMessage.LeaderAnswer answer ->

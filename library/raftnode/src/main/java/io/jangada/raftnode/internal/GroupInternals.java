@@ -176,6 +176,14 @@ public final class GroupInternals {
         return node.group().status().isRemoved();
     }
 
+    /**
+     * Promises that the cluster has only this group, and never adds a removed ID again. The host then refuses the connections of removed
+     * members, and takes a peer's refusal as proof of its own removal.
+     */
+    public void makeRemovalsFinal() {
+        node.host().peers().makeRemovalsFinal();
+    }
+
     /** Whether this member has lost data, and waits for its repair. */
     public boolean hasLostData() {
         return node.recovery().votingRight().state() == VotingRight.State.LOST_DATA;

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * far as this host knows. It may be a leader that was added while this host was down. (etcd's transport has "remotes" for that reason.) The
  * host forgets a peer that is in no group, and has been unreachable for 30 s.
  *
- * <p>On a host with one group, the network refuses a peer that has left the group, and so tells it of its removal. A <em>shared</em> host,
- * which has or had several groups, refuses nobody. A group that lags or is stopped here may have added that peer, which may even lead it.
+ * <p>A peer that has left may return under its ID while this host lags, and may then be its only way to catch up. So the network refuses
+ * nobody, unless the application promises that {@linkplain #makeRemovalsFinal removals are final}.
  *
  * <p>Thread-safe: one lock for all changes of the table and of the {@link AddressBook}, which come from the node loop and from the threads
  * that start groups. Each change publishes a {@link View}, so readers take no lock. The introductions need none either.
@@ -70,7 +70,7 @@ public final class Peers {
 
     /** A copy for readers. It grows with the number of peers, not of groups. */
     private record View(List<Long> members, List<Long> all, Set<Long> refused, Set<Long> left,
-            boolean isShared) {}
+            boolean areRemovalsFinal) {}
 
     private final long memberId;
     private final Network network;
@@ -86,7 +86,7 @@ public final class Peers {
     private final Set<Long> unstarted = new TreeSet<>();
     private final Set<Long> onlyVoterIn = new HashSet<>();
     private @Nullable Long firstGroup;
-    private boolean isShared;
+    private boolean areRemovalsFinal;
     /** Written under the lock, read by all. */
     private volatile View view = new View(List.of(), List.of(), Set.of(), Set.of(), false);
     /** Written by the node loop, read by all. */
@@ -296,19 +296,19 @@ public final class Peers {
         }
     }
 
-    /** Records that groups come and go on this host, and admits the refused peers again. */
+    /** Records that groups come and go on this host. */
     public synchronized void becomeShared() {
-        if (!isShared) {
-            isShared = true;
-            book.becomeShared();
-            publish(); // First: a peer may refuse the new connection, and only a shared host doubts that.
-            List.copyOf(refused.keySet()).forEach(this::connect);
-            publish();
-        }
+        book.becomeShared();
     }
 
-    public boolean isShared() {
-        return view.isShared();
+    /** Records that the cluster has one group, and never adds a removed ID again. No later change can then outdate a removal. */
+    public synchronized void makeRemovalsFinal() {
+        areRemovalsFinal = true;
+        publish();
+    }
+
+    public boolean areRemovalsFinal() {
+        return view.areRemovalsFinal();
     }
 
     private void use(long group, Collection<Long> members) {
@@ -328,28 +328,36 @@ public final class Peers {
         book.connect(member);
     }
 
-    /** Records that {@code group} no longer has {@code member}. Node loop, unless this host is shared. */
+    /** Records that {@code group} no longer has {@code member}. Node loop. */
     public synchronized void leave(long group, long member) {
-        Peer peer = table.get(member);
-        if (peer != null && peer.groups.remove(group) && peer.groups.isEmpty()) {
-            left.add(member);
+        if (maybeLeaveLast(group, member)) {
             maybeRefuse(member);
             publish();
         }
+    }
+
+    /** Takes {@code member} out of {@code group}, and returns whether that was its last group. */
+    private boolean maybeLeaveLast(long group, long member) {
+        Peer peer = table.get(member);
+        boolean wasLast = peer != null && peer.groups.remove(group) && peer.groups.isEmpty();
+        if (wasLast) {
+            left.add(member);
+        }
+        return wasLast;
     }
 
     /** Records that this host no longer has {@code group}. */
     synchronized void forgetGroup(long group) {
         becomeShared();
         unstarted.remove(group);
-        table.keySet().forEach(member -> leave(group, member));
+        table.keySet().forEach(member -> maybeLeaveLast(group, member));
         recordVoters(group, ConfState.EMPTY);
         publish();
     }
 
-    /** Lets the network refuse {@code member}, which was removed from a group, unless this host is shared. Node loop. */
+    /** Lets the network refuse {@code member}, which was removed from a group, if removals are final. Node loop. */
     public synchronized void maybeRefuse(long member) {
-        if (!isShared && member != memberId) {
+        if (areRemovalsFinal && member != memberId) {
             Peer peer = add(member);
             peer.groups.clear();
             peer.strangerSinceNanos = OptionalLong.empty();
@@ -361,7 +369,7 @@ public final class Peers {
         }
     }
 
-    /** Whether the network refuses {@code member}, because it has left this host's only group. */
+    /** Whether the network refuses {@code member}, because it was removed for good. */
     public boolean isRefused(long member) {
         return view.refused().contains(member);
     }
@@ -378,7 +386,7 @@ public final class Peers {
         view = new View(ids(peer -> !peer.groups.isEmpty()),
                 ids(peer -> !peer.groups.isEmpty() || peer.strangerSinceNanos.isPresent()),
                 Set.copyOf(refused.keySet()), unstarted.isEmpty() ? Set.copyOf(left) : Set.of(),
-                isShared);
+                areRemovalsFinal);
     }
 
     private List<Long> ids(Predicate<Peer> condition) {

@@ -181,6 +181,20 @@ public final class Group {
         return isRemoved || (votes && wasVoter && !next.voters().contains(memberId));
     }
 
+    /** Accepts the report of {@code peer} that the group lacked this member at {@code index}, unless this member knows better. */
+    public void removalReported(long peer, long index) {
+        boolean isOutdated = membership.index() == 0 || (index != 0 && index < membership.index());
+        if (isRemoved || !isOutdated) {
+            removedBy(peer);
+        }
+    }
+
+    /** Lets only this member's own log say whether it was removed. */
+    public void dropRemovalReport() {
+        isRemoved = membership.lacks(memberId);
+        publish();
+    }
+
     public void removedBy(long peer) {
         isRemoved = true;
         publish(new GroupEffect.Notify(one -> one.removedBy(peer)));

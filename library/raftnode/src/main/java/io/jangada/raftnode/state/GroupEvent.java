@@ -214,7 +214,10 @@ public sealed interface GroupEvent {
     /** The network has certainly not sent these proposals. */
     record ForwardNotSent(Message.Propose unsent) implements FromPeers {}
 
-    /** According to {@code peer}, this member was removed. */
+    /** According to {@code peer}, the group lacked this member at {@code index}, which is 0 if unknown. It may have added the member since. */
+    record RemovalReported(long peer, long index) implements FromPeers {}
+
+    /** According to {@code peer}, this member was removed for good. */
     record RemovedBy(long peer) implements FromPeers {}
 
     /** This member is on its own in the group, and has heard another leader. */

@@ -35,7 +35,7 @@ public final class Sleep implements GroupPart {
     private final OwnRows rows;
     /** The ticks that the core has counted since the last message of its leader. */
     private long unheardTicks;
-    /** The time of the first tick after that message. */
+    /** The time of the first tick after that message, or of the start. */
     private long heardNanos;
     /** The ticks on a follower's election timer. */
     private long timerTicks;
@@ -53,6 +53,7 @@ public final class Sleep implements GroupPart {
 
     @Override
     public void start() {
+        heardNanos = group.nanos();
         if (heartbeats.isOn()) {
             rows.tell(Row.WAITS);
         }
@@ -78,11 +79,11 @@ public final class Sleep implements GroupPart {
      * @param isIdle whether no part of the group outside the core waits for ticks
      */
     public boolean sleepOrTick(boolean isRepairQueued, boolean isIdle) {
+        noteHeard();
         if (!heartbeats.isOn()) {
             effects.accept(new GroupEffect.TickCore());
             return false;
         }
-        noteHeard();
         BasicStatus status = core.basicStatus();
         Row own = ownRow(status, isRepairQueued);
         rows.tell(own);
@@ -191,6 +192,18 @@ public final class Sleep implements GroupPart {
         for (; timerTicks < silentTicks && core.leader() == leader; timerTicks++) {
             effects.accept(new GroupEffect.CountSleptTick());
         }
+    }
+
+    /**
+     * Whether the group still treats this member as its own: it leads other voters, or a leader has addressed it within an election timeout.
+     * A member that starts gives the leader that long.
+     */
+    public boolean isInTouch() {
+        if (group.leads()) {
+            return !group.status().isMajority(this::isSelf);
+        }
+        long timeoutNanos = group.config().tick().toNanos() * group.config().electionTimeoutTicks();
+        return hasHeardLeader || isLeaderAlive() || group.nanos() - heardNanos < timeoutNanos;
     }
 
     /** Whether the hosts exchange rows. Otherwise the group never sleeps. */

@@ -13,6 +13,7 @@ import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.network.tcp.TcpOptions;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyResult;
@@ -154,6 +155,7 @@ final class OpenData {
             throws StartException, IOException {
         RaftNode<ApplyResult> node = host
                 .start(GroupSettings.of(config, peerUrls, quarantine.step()), machine);
+        GroupInternals.of(node).makeRemovalsFinal(); // ClusterChanges adds no removed ID.
         room.attach(node);
         return node;
     }
