@@ -9,10 +9,10 @@ import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.membership.MembershipCalls;
+import io.jangada.raftnode.protocol.internal.ChangeRequest;
+import io.jangada.raftnode.protocol.internal.ChangeRequest.Verb;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
-import io.jangada.raftnode.protocol.internal.VoterChange;
-import io.jangada.raftnode.protocol.internal.VoterChange.Verb;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
  * may call, and no call blocks. Each future completes: the given times bound the waiting, and the
  * proposal timeout bounds each step. The group's loops complete the futures.
  *
- * <p>Any member takes each call, one at a time. A follower forwards a change of the voters to the leader, which knows which members are
- * active. It refuses with {@link ChangeRefusal#NOT_LEADER} if it reaches no leader, or if the leader's release takes no such calls.
+ * <p>Any member takes each call, one at a time. A follower forwards it to the leader, which alone knows the current members, and which of
+ * them are active. It refuses with {@link ChangeRefusal#NOT_LEADER} if it reaches no leader, if the leader's release takes no changes of the
+ * voters, or if the call exceeds 64 KiB.
  *
  * <p>If a member answers at a known address, and not at the given one, the call is refused with {@link ChangeRefusal#UNKNOWN_MEMBER}. To
  * correct the address of a learner, repeat the call that added it.
@@ -52,7 +53,7 @@ public final class Membership {
      * @param attachment data for the state machine, which gets it with the change: see {@link #note}
      */
     public CompletableFuture<ChangeResult> addLearner(Member member, Bytes attachment) {
-        return calls.addLearner(member, attachment);
+        return calls.begin(new ChangeRequest(Verb.ADD_LEARNER, member, attachment));
     }
 
     /**
@@ -63,7 +64,7 @@ public final class Membership {
      * @param attachment data for the state machine, which gets it with the change: see {@link #note}
      */
     public CompletableFuture<ChangeResult> update(Member member, Bytes attachment) {
-        return calls.update(member, attachment);
+        return calls.begin(new ChangeRequest(Verb.UPDATE, member, attachment));
     }
 
     /**
@@ -74,7 +75,8 @@ public final class Membership {
      */
     public CompletableFuture<ChangeResult> addVoter(Member member, Duration within) {
         return calls
-                .begin(new VoterChange(Verb.ADD_VOTER, 0, member.id(), member.addresses(), within));
+                .begin(new ChangeRequest(Verb.ADD_VOTER, 0, member.id(), member.addresses(),
+                        within));
     }
 
     /**
@@ -82,7 +84,7 @@ public final class Membership {
      * do so within an election timeout.
      */
     public CompletableFuture<ChangeResult> promote(long id) {
-        return calls.begin(new VoterChange(Verb.PROMOTE, 0, id, List.of(), Duration.ZERO));
+        return calls.begin(new ChangeRequest(Verb.PROMOTE, 0, id, List.of(), Duration.ZERO));
     }
 
     /**
@@ -97,7 +99,7 @@ public final class Membership {
      * between.
      */
     public CompletableFuture<ChangeResult> remove(long id) {
-        return calls.begin(new VoterChange(Verb.REMOVE, id, 0, List.of(), Duration.ZERO));
+        return calls.begin(ChangeRequest.removal(id));
     }
 
     /**
@@ -110,7 +112,7 @@ public final class Membership {
      */
     public CompletableFuture<ChangeResult> replace(long dead, Member member, Duration within) {
         return calls.begin(
-                new VoterChange(Verb.REPLACE, dead, member.id(), member.addresses(), within));
+                new ChangeRequest(Verb.REPLACE, dead, member.id(), member.addresses(), within));
     }
 
     /**
@@ -127,7 +129,7 @@ public final class Membership {
      * @throws IllegalArgumentException if both are the same member
      */
     public CompletableFuture<ChangeResult> move(long from, Member to, Duration within) {
-        return calls.begin(new VoterChange(Verb.MOVE, from, to.id(), to.addresses(), within));
+        return calls.begin(new ChangeRequest(Verb.MOVE, from, to.id(), to.addresses(), within));
     }
 
     /**

@@ -6,20 +6,30 @@ import static io.jangada.raftnode.Hosts.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.Network;
+import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
-import io.jangada.raftnode.protocol.internal.VoterChange;
+import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls of {@link Membership} on member 2, while member 1 leads. */
 class ForwardedChangesTest {
+    private static final Duration MOMENT = Duration.ofMillis(200);
+
     private final Hosts hosts = new Hosts(4);
     private final Membership calls;
 
@@ -94,8 +104,9 @@ class ForwardedChangesTest {
 
     @Test
     void callThatCannotBeSentIsRefused() {
-        assertNotLeader(
-                calls.addVoter(Member.of(4, "h".repeat(Network.NOTE_BYTES_MAX) + ":1"), WHILE));
+        assertThat(assertRefused(
+                calls.addLearner(member(4), Bytes.wrap(new byte[Network.NOTE_BYTES_MAX])),
+                ChangeRefusal.NOT_LEADER).explanation()).contains("at most 65536");
         hosts.cluster.hub.cut(2, 1);
         assertNotLeader(calls.remove(3));
     }
@@ -103,7 +114,7 @@ class ForwardedChangesTest {
     @Test
     void leaderOfAnEarlierReleaseGetsNoCall() {
         hosts.cluster.peers(1).changesNote = note -> is(note, PeerMessage.Introduction.class)
-                ? note.slice(0, note.size() - 1)
+                ? note.slice(0, withoutSixthVersion(note).size() - 1)
                 : note;
         hosts.pause();
 
@@ -112,12 +123,240 @@ class ForwardedChangesTest {
 
     @Test
     void forwardedCallGoesNoFurther() {
-        var removal = new VoterChange(VoterChange.Verb.REMOVE, 3, 0, List.of(), Duration.ZERO);
+        var removal = new ChangeRequest(ChangeRequest.Verb.REMOVE, 3, 0, List.of(), Duration.ZERO);
 
         hosts.host(3).network().sendNote(2, new PeerMessage.ChangeWanted(1, 1, removal).encode());
         hosts.pause();
 
         assertThat(hosts.node(1, 1).status().confState().voters()).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laggingFollowerDoesNotDemoteAVoter(boolean isLeaderOlder) {
+        maybeShowFifthVersion(isLeaderOlder, 1);
+        hosts.cluster.stalls.stallApplies(2, true);
+        hosts.done(leader().addVoter(member(4), WHILE));
+
+        CompletableFuture<ChangeResult> added = calls.addLearner(member(4));
+        resumeAppliesSoon(2);
+
+        assertRefused(added, ChangeRefusal.ALREADY_THERE);
+        assertThat(hosts.node(1, 1).status().confState().voters()).contains(4L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laggingFollowerDoesNotRemoveAVoterAsALearner(boolean isLeaderOlder) {
+        maybeShowFifthVersion(isLeaderOlder, 1);
+        hosts.done(calls.addLearner(member(4)));
+        hosts.cluster.stalls.stallApplies(2, true);
+        hosts.done(leader().promote(4));
+        List<ConfState> seen = new ArrayList<>();
+        hosts.node(1, 1).addObserver(new RaftObserver() {
+            @Override
+            public void membershipChanged(ConfState next, Optional<ConfChange> change) {
+                seen.add(next);
+            }
+        });
+
+        CompletableFuture<ChangeResult> removed = calls.remove(4);
+        resumeAppliesSoon(2);
+
+        assertVoters(removed, 1L, 2L, 3L);
+        assertThat(seen).as("the demotion").anyMatch(one -> one.learners().contains(4L));
+    }
+
+    @Test
+    void laggingFollowerUpdatesAMemberThatItDoesNotKnow() {
+        hosts.cluster.stalls.stallApplies(2, true);
+        hosts.done(leader().addLearner(member(4)));
+        List<Bytes> notes = new ArrayList<>();
+        hosts.node(1, 1).addObserver(new RaftObserver() {
+            @Override
+            public void membershipChanged(ConfState next, Optional<ConfChange> change) {
+                change.map(Membership::note).ifPresent(notes::add);
+            }
+        });
+
+        CompletableFuture<ChangeResult> updated = calls.update(member(4), Bytes.utf8("rack"));
+        resumeAppliesSoon(2);
+
+        hosts.done(updated);
+        assertThat(notes).contains(Bytes.utf8("rack"));
+    }
+
+    @Test
+    void laggingFollowerDoesNotTakeAnOldRemovalForItsOwn() {
+        hosts.cluster.stalls.stallApplies(2, true);
+        hosts.done(leader().remove(2));
+        hosts.done(leader().addLearner(member(2)));
+        hosts.cluster.loops.runFor(MOMENT);
+        hosts.cluster.peers(2).losesNote = note -> is(note, PeerMessage.ChangeWanted.class);
+
+        CompletableFuture<ChangeResult> removed = calls.remove(2);
+        resumeAppliesSoon(2);
+        hosts.pause();
+
+        assertThat(removed).isNotDone();
+    }
+
+    @Test
+    void laggingLeaderJudgesAfterItHasApplied() {
+        hosts.cluster.stalls.stallApplies(1, true);
+        hosts.cluster.result(changeAtOnce(ConfChangeType.ADD_LEARNER_NODE, 4));
+
+        CompletableFuture<ChangeResult> removed = calls.remove(4);
+        resumeAppliesSoon(1);
+
+        assertVoters(removed, 1L, 2L, 3L);
+    }
+
+    @Test
+    void leaderThatIsCutOffGivesNoFinalRefusal() {
+        hosts.cluster.loses = parcel -> parcel.to() == 1 || parcel.from() == 1;
+
+        assertRefused(leader().remove(4), ChangeRefusal.NOT_LEADER);
+    }
+
+    @Test
+    void promotionDoesNotBringBackALearnerThatWasRemovedMeanwhile() {
+        hosts.done(calls.addLearner(member(4)));
+        hosts.pause();
+        LongStream.of(2, 3).forEach(hosts.cluster.stalls::stallLog);
+        CompletableFuture<ChangeResult> promoted = leader().promote(4);
+        hosts.cluster.loops.runFor(MOMENT);
+
+        CompletableFuture<ChangeResult> removed = calls.remove(4);
+        hosts.cluster.loops.runFor(MOMENT);
+        LongStream.of(2, 3).forEach(hosts.cluster.stalls::resumeLog);
+
+        hosts.done(removed);
+        assertRefused(promoted, ChangeRefusal.UNKNOWN_MEMBER);
+    }
+
+    @Test
+    void removalOfALearnerDoesNotHitItAsAVoter() {
+        hosts.done(calls.addLearner(member(4)));
+        LongStream.of(2, 3).forEach(hosts.cluster.stalls::stallLog);
+        var unusedEnd = changeAtOnce(ConfChangeType.ADD_NODE, 4);
+        hosts.cluster.loops.runFor(MOMENT);
+
+        CompletableFuture<ChangeResult> removed = calls.remove(4);
+        hosts.cluster.loops.runFor(MOMENT);
+        LongStream.of(2, 3).forEach(hosts.cluster.stalls::resumeLog);
+
+        assertRefused(removed, ChangeRefusal.CHANGE_IN_PROGRESS);
+    }
+
+    @Test
+    void changeOfAFormerLeaderIsNotForwarded() {
+        hosts.lead(3, 1);
+        CompletableFuture<MembershipResult> result = new CompletableFuture<>();
+
+        hosts.node(1, 1).running().proposals()
+                .proposeAsLeader(change(ConfChangeType.ADD_LEARNER_NODE, 2), result);
+
+        assertThat(hosts.cluster.result(result))
+                .isEqualTo(new MembershipResult.Refused(DropReason.LEADER_CHANGED, 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void followerRemovesTheLearnerForWhichTheLeaderWaits(boolean isLeaderOlder) {
+        maybeShowFifthVersion(isLeaderOlder, 1);
+        CompletableFuture<ChangeResult> added = leader().addVoter(member(9), Duration.ofHours(1));
+        hosts.pause();
+
+        assertRefused(calls.remove(3), ChangeRefusal.CHANGE_IN_PROGRESS);
+        assertVoters(calls.remove(9), 1L, 2L, 3L);
+        assertRefused(added, ChangeRefusal.UNKNOWN_MEMBER);
+    }
+
+    @Test
+    void leaderOfTheFifthVersionGetsNoCallAboutALearner() {
+        maybeShowFifthVersion(true, 1);
+        hosts.cluster.peers(2).losesNote = note -> is(note, PeerMessage.ChangeWanted.class);
+
+        hosts.done(calls.addLearner(member(4)));
+        hosts.done(calls.update(member(4), Bytes.EMPTY));
+        assertVoters(calls.remove(4), 1L, 2L, 3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leaderLeavesWithoutACallToASuccessorOfTheFifthVersion(boolean moves) {
+        maybeShowFifthVersion(true, 2, 3, 4);
+        hosts.cluster.peers(1).losesNote = note -> is(note, PeerMessage.ChangeWanted.class);
+
+        hosts.done(moves ? calls.move(1, member(4), WHILE) : calls.remove(1));
+
+        assertThat(hosts.node(2, 1).members()).doesNotContain(member(1));
+    }
+
+    @Test
+    void learnerIsAddedAfterTheElection() {
+        hosts.cluster.loses = parcel -> parcel.message().isPresent();
+        hosts.pause();
+        CompletableFuture<ChangeResult> added = calls.addLearner(member(4));
+
+        hosts.cluster.loses = parcel -> false;
+
+        hosts.done(added);
+    }
+
+    @Test
+    void callsBeyondTheLimitAreRefused() {
+        hosts.cluster.loses = parcel -> parcel.message().isPresent();
+        for (int number = 0; number < 16; number++) {
+            hosts.host(3).network().sendNote(1,
+                    new PeerMessage.ChangeWanted(number, 1, ChangeRequest.removal(9)).encode());
+        }
+
+        assertRefused(calls.addLearner(member(4)), ChangeRefusal.CHANGE_IN_PROGRESS);
+    }
+
+    private Membership leader() {
+        return hosts.node(1, 1).membership();
+    }
+
+    private CompletableFuture<MembershipResult> changeAtOnce(ConfChangeType type, long id) {
+        return hosts.node(3, 1).changeMembership(change(type, id));
+    }
+
+    private static ConfChange change(ConfChangeType type, long id) {
+        return new ConfChange.V1(0, new ConfChangeSingle(type, id), Bytes.EMPTY);
+    }
+
+    private void resumeAppliesSoon(long id) {
+        hosts.cluster.loops.runFor(MOMENT);
+        hosts.cluster.stalls.stallApplies(id, false);
+    }
+
+    private void maybeShowFifthVersion(boolean isOlder, long... ids) {
+        for (long id : ids) {
+            hosts.cluster.peers(
+                    id).changesNote = note -> isOlder && is(note, PeerMessage.Introduction.class)
+                            ? withoutSixthVersion(note)
+                            : note;
+        }
+        hosts.pause();
+    }
+
+    private static Bytes withoutSixthVersion(Bytes introduction) {
+        Bytes prefix = introduction;
+        while (!(PeerMessage.decode(prefix).orElse(null) instanceof PeerMessage.Introduction read)
+                || read.knows(ProtocolVersion.V6)) {
+            prefix = prefix.slice(0, prefix.size() - 1);
+        }
+        return prefix;
+    }
+
+    private ChangeResult.Refused assertRefused(CompletableFuture<ChangeResult> call,
+            ChangeRefusal reason) {
+        assertThat(hosts.cluster.result(call)).isInstanceOfSatisfying(ChangeResult.Refused.class,
+                refused -> assertThat(refused.reason()).isEqualTo(reason));
+        return (ChangeResult.Refused) call.join();
     }
 
     /* A reply bypasses the sender's KnownPeers. So the request gets a number for which nobody waits. */

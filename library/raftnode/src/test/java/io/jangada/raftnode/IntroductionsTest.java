@@ -309,6 +309,7 @@ class IntroductionsTest {
         assertThat(known(introducePeers(three, leader, 1_000, 1))).isEqualTo(Run.NONE);
         assertThat(three.result(three.node(leader).membership().remove(leader % 3 + 1)))
                 .isInstanceOf(ChangeResult.Done.class);
+        three.stop(leader % 3 + 1); // Otherwise it takes the last place of a stranger.
         three.loops.runFor(Duration.ofSeconds(5));
         assertThat(known(introducePeers(three, leader, 1_001, 1))).isEqualTo(FIRST);
         assertThat(known(last)).isEqualTo(FIRST);

@@ -217,7 +217,7 @@ class SleepTest {
         third.losesNote = note -> {
             PeerMessage message = PeerMessage.decode(note).orElseThrow();
             if (message instanceof PeerMessage.Introduction own && own.knowsManyGroups()) {
-                third.sendNote(1, note.slice(0, note.size() - 9)); // Without that flag and the later fields.
+                third.sendNote(1, note.slice(0, note.size() - 13)); // Without that flag and the later fields.
                 return true;
             }
             return message instanceof PeerMessage.HostHeartbeat;

@@ -131,6 +131,7 @@ class InterleavingsTest {
         Member peer = Member.of(2, "peer:1");
         explore(() -> {
             Peers peers = peers();
+            peers.makeRemovalsFinal();
             peers.configure(1, List.of(peer));
             race(() -> peers.leave(1, 2), () -> peers.configure(2, List.of(peer)));
             return !peers.isRefused(2) && peers.members().contains(2L)

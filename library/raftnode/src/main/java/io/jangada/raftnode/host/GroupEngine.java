@@ -151,6 +151,10 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEffect.StepMessage(Message message) -> parts.node.step(message);
             case GroupEffect.TransferLeader(long to, var result) -> transferLeader(to, result);
             case GroupEffect.ProposeEmpty() -> parts.node.propose(Bytes.EMPTY, ignored -> {});
+            case GroupEffect.ProposeAsLeader(ConfChange change, var result) -> {
+                parts.proposals.proposeAsLeader(change, result);
+                postAfter(result, new GroupEvent.ChangeEnded());
+            }
             case GroupEffect.ProposeChange(ConfChange change, var result) -> {
                 parts.proposals.propose(change, result);
                 postAfter(result, new GroupEvent.ChangeEnded());

@@ -177,7 +177,8 @@ public final class RunningNode<R> {
                 () -> setup == null ? 0 : setup.configuredToIndex());
         snapshots = new Snapshots(group, loop, effects, host.sharedSnapshots, sets, saves,
                 guarded.isPersistent(), applier, peers, agreement);
-        membership = new MembershipCalls(group, loop, effects, host.peers, host.questions);
+        membership = new MembershipCalls(group, loop, effects, host.peers, host.questions,
+                reads::readIndex);
         leadership = new Leadership(group, loop, effects, sleep);
         sessions = new SessionProposals<>(group, proposals, setup, host.introductions.clocks(),
                 host.bursts);

@@ -4,13 +4,13 @@ package io.jangada.raftnode.membership;
 import io.jangada.network.Network;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
+import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.UnknownCause;
-import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.ChangeAnswer;
+import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
-import io.jangada.raftnode.protocol.internal.VoterChange;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
@@ -21,8 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first step of a call that needs the leader. A follower sends the whole call there, once, and ends with the leader's result. If it
- * cannot send the call, the following steps run here and refuse it. Once the call is sent, only the leader can refuse it. Belongs to the
+ * Sends a call to the leader, once, and ends with the leader's result. Once the call is sent, only the leader can refuse it. Belongs to the
  * node loop.
  */
 final class Forwarding implements MembershipStep {
@@ -31,49 +30,47 @@ final class Forwarding implements MembershipStep {
     /** Keeps deadlines from overflowing. */
     private static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
 
-    private final VoterChange change;
+    private final ChangeRequest change;
     private final Group group;
     private final Inbox inbox;
-    private final Peers peers;
     private final Questions questions;
     private @Nullable CompletableFuture<AskResult> asked;
     private long leader;
     private long term;
+    /** This member's commit index when it sent the call. */
+    private long sentIndex;
     private long lastTick = Long.MAX_VALUE;
 
-    Forwarding(VoterChange change, Group group, Inbox inbox, Peers peers, Questions questions) {
+    Forwarding(ChangeRequest change, Group group, Inbox inbox, Questions questions) {
         this.change = change;
         this.group = group;
         this.inbox = inbox;
-        this.peers = peers;
         this.questions = questions;
     }
 
     @Override
     public Verdict advance(MembershipView view) {
         if (asked == null) {
-            if (!canSend(view)) {
-                return MembershipSteps.NEXT;
+            int bytes = message(0).encode().size();
+            if (bytes > Network.NOTE_BYTES_MAX) {
+                return MembershipSteps.refused(ChangeRefusal.NOT_LEADER, view,
+                        "the call has " + bytes + " bytes, and a follower forwards at most "
+                                + Network.NOTE_BYTES_MAX + ": make it on the leader");
             }
             asked = send(view);
         }
         return switch (asked.getNow(null)) {
             case null -> await(view, asked);
-            case AskResult.Refused() -> MembershipSteps.NEXT;
+            case AskResult.Refused() -> MembershipSteps.notLeader(view);
             case AskResult.Unknown() -> unknown(view);
             case AskResult.Answered(Bytes body) -> answered(view, ChangeAnswer.decode(body));
         };
     }
 
-    private boolean canSend(MembershipView view) {
-        PeerMessage.Introduction leaders = peers.introduction(view.leader());
-        return !view.leads() && !view.isRemoved() && leaders != null && leaders.takesChanges()
-                && message(0).encode().size() <= Network.NOTE_BYTES_MAX;
-    }
-
     private CompletableFuture<AskResult> send(MembershipView view) {
         leader = view.leader();
         term = group.status().term();
+        sentIndex = view.core().basic().hardState().commit();
         Duration patience = group.config().proposalTimeout().multipliedBy(PROPOSAL_TIMEOUTS)
                 .plusNanos(Math.clamp(change.within().toNanos(), 0, FOREVER_NANOS));
         CompletableFuture<AskResult> answer = questions.ask(leader, this::message, patience);
@@ -87,7 +84,7 @@ final class Forwarding implements MembershipStep {
 
     private Verdict await(MembershipView view, CompletableFuture<AskResult> answer) {
         // The application may stop a removed member before the answer arrives. The removal is the last step of each call.
-        if (change.leaving() == view.member() && view.isRemoved()
+        if (hasLeft(view)
                 && (change.joining() == 0 || view.config().isVoter(change.joining()))) {
             answer.complete(new AskResult.Unknown());
             return new Verdict.End(new ChangeResult.Done(view.config().toConfState()));
@@ -106,9 +103,15 @@ final class Forwarding implements MembershipStep {
         if (answer.result() instanceof ChangeResult.Unknown) {
             return unknown(view);
         }
-        boolean lags = group.status().membership().index() < answer.index()
-                && change.leaving() != view.member();
+        boolean lags = group.status().membership().index() < answer.index() && !hasLeft(view);
         return lags && !hasWaited(view) ? MembershipSteps.WAIT : new Verdict.End(answer.result());
+    }
+
+    /* A member that lags may apply an earlier removal, after which it has returned. */
+    private boolean hasLeft(MembershipView view) {
+        return change.leaving() == view.member() && view.isRemoved()
+                && (view.isMember(view.member())
+                        || group.status().membership().index() > sentIndex);
     }
 
     /** Whether a proposal timeout has passed since the first call. */

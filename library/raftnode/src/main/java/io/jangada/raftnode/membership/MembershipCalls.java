@@ -2,18 +2,18 @@
 package io.jangada.raftnode.membership;
 
 import io.jangada.raft.Status;
-import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.ChangeAnswer;
-import io.jangada.raftnode.protocol.internal.VoterChange;
+import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
@@ -22,73 +22,99 @@ import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the calls of {@code Membership}, one at a time, and makes their steps. A call runs its steps one after the other. Any thread
- * may make steps and begin a call; the rest belongs to the node loop.
+ * Runs the calls of {@code Membership}, and makes their steps. A call runs its steps one after the other. This member's application makes
+ * one call at a time, and only one call at a time changes the voters. Other calls of peers run beside those, so a peer can remove or correct a
+ * learner for which the leader waits. Any thread may make steps and begin a call; the rest belongs to the node loop.
  */
 public final class MembershipCalls implements GroupPart {
+    /** The greatest number of open calls; further ones are refused. */
+    private static final int OPEN_MAX = 16;
+
+    private record OpenCall(Queue<MembershipStep> remaining, boolean isOwn,
+            CompletableFuture<ChangeResult> result) {}
+
     private final Group group;
     private final Inbox inbox;
     private final Consumer<GroupEffect> effects;
     private final Peers peers;
     private final Questions questions;
-    private GroupEvent.@Nullable ChangeMembers current;
-    /** The position of the current call's step. */
-    private int position;
+    private final Supplier<CompletableFuture<ReadResult>> readIndex;
+    private final List<OpenCall> open = new ArrayList<>();
+    /** The result of the last call that has begun to change the voters. */
+    private @Nullable CompletableFuture<ChangeResult> voterChange;
 
     public MembershipCalls(Group group, Inbox inbox, Consumer<GroupEffect> effects, Peers peers,
-            Questions questions) {
+            Questions questions, Supplier<CompletableFuture<ReadResult>> readIndex) {
         this.group = group;
         this.inbox = inbox;
         this.effects = effects;
         this.peers = peers;
         this.questions = questions;
+        this.readIndex = readIndex;
     }
 
-    public CompletableFuture<ChangeResult> addLearner(Member member, Bytes attachment) {
-        return run(plans().addLearner(member, attachment));
+    /** Begins a call of this member's application. */
+    public CompletableFuture<ChangeResult> begin(ChangeRequest change) {
+        CompletableFuture<ChangeResult> result = new GuardedFuture<>();
+        inbox.post(new GroupEvent.ChangeMembers(plans(result).ofOwn(change), true, result));
+        return result;
     }
 
-    public CompletableFuture<ChangeResult> update(Member member, Bytes attachment) {
-        return run(plans().update(member, attachment));
+    /** Begins a call that a peer has forwarded. */
+    public CompletableFuture<ChangeAnswer> answer(ChangeRequest change) {
+        CompletableFuture<ChangeResult> result = new GuardedFuture<>();
+        inbox.post(new GroupEvent.ChangeMembers(plans(result).ofForwarded(change), false, result));
+        return result.thenApply(end -> new ChangeAnswer(group.status().membership().index(), end));
     }
 
-    /** Begins a call of this member's application. The removal of a learner runs here, so it works while the leader waits for that learner. */
-    public CompletableFuture<ChangeResult> begin(VoterChange change) {
-        List<MembershipStep> steps = new ArrayList<>(plans().of(change));
-        steps.addFirst(MembershipSteps.when(
-                view -> change.verb() != VoterChange.Verb.REMOVE
-                        || !view.config().learners().contains(change.leaving()),
-                new Forwarding(change, group, inbox, peers, questions)));
-        return run(steps);
+    private MembershipPlans plans(CompletableFuture<ChangeResult> call) {
+        return new MembershipPlans(this, peers, new MembershipSteps.Exclusive(
+                () -> maybeGiveTurn(call), group.config().electionTimeoutTicks()));
     }
 
-    /** Begins a call that a peer has forwarded. It goes no further, so two members that take each other for the leader make no loop. */
-    public CompletableFuture<ChangeAnswer> answer(VoterChange change) {
-        return run(plans().of(change))
-                .thenApply(result -> new ChangeAnswer(group.status().membership().index(), result));
+    /** Lets {@code call} change the voters, unless another call does so. */
+    private boolean maybeGiveTurn(CompletableFuture<ChangeResult> call) {
+        boolean isFree = voterChange == null || voterChange.isDone();
+        if (isFree) {
+            voterChange = call;
+        }
+        return isFree;
     }
 
-    private MembershipPlans plans() {
-        return new MembershipPlans(this, peers);
+    MembershipStep routed(ChangeRequest change, Predicate<MembershipView> mayStandIn) {
+        return new Routing(peers, mayStandIn, currentView(),
+                new Forwarding(change, group, inbox, questions), proposalTimeoutTicks());
+    }
+
+    MembershipStep currentView() {
+        return new CurrentView(readIndex, inbox);
     }
 
     MembershipStep addressChecked(Member member, AddressCheck.Claim claim) {
         return new AddressCheck(member, claim, peers, inbox);
     }
 
-    /** A step that proposes the change that {@code change} returns, if any. */
-    MembershipStep propose(Function<MembershipView, Optional<ConfChange>> change) {
-        return new MembershipSteps.Change(change, effects,
+    /** A step that passes {@code guard}, and proposes the change that {@code change} returns, if any. */
+    MembershipStep propose(MembershipStep guard,
+            Function<MembershipView, Optional<ConfChange>> change) {
+        MembershipStep entitled = view -> view.leads() || Routing.hasOlderLeader(peers, view)
+                ? guard.advance(view)
+                : MembershipSteps.notLeader(view);
+        return new MembershipSteps.Change(entitled, change, effects,
                 group.config().electionTimeoutTicks());
     }
 
@@ -114,55 +140,62 @@ public final class MembershipCalls implements GroupPart {
     }
 
     MembershipStep settled() {
-        return new MembershipSteps.Settled(
-                group.ticksIn(group.config().proposalTimeout().toNanos()));
+        return new MembershipSteps.Settled(proposalTimeoutTicks());
+    }
+
+    private long proposalTimeoutTicks() {
+        return group.ticksIn(group.config().proposalTimeout().toNanos());
     }
 
     MembershipStep handedOver() {
         return new MembershipSteps.HandedOver(effects);
     }
 
-    private CompletableFuture<ChangeResult> run(List<MembershipStep> steps) {
-        var call = new GroupEvent.ChangeMembers(steps, new GuardedFuture<>());
-        inbox.post(call);
-        return call.result();
-    }
-
     public void requested(GroupEvent.ChangeMembers call) {
-        if (isIdle()) {
-            current = call;
-            position = 0;
-            advance();
+        dropEnded();
+        if (call.isOwn() && open.stream().anyMatch(OpenCall::isOwn)) {
+            refuse(call, "another call is under way on this member");
+        } else if (open.size() == OPEN_MAX) {
+            refuse(call, OPEN_MAX + " calls are under way on the leader");
         } else {
-            call.result().complete(new ChangeResult.Refused(ChangeRefusal.CHANGE_IN_PROGRESS,
-                    group.status().leader(), "another call is under way on this member"));
+            open.add(new OpenCall(new ArrayDeque<>(call.steps()), call.isOwn(), call.result()));
+            advance();
         }
     }
 
-    /** Continues the call in progress, after an event for which it may be waiting. */
+    private void refuse(GroupEvent.ChangeMembers call, String explanation) {
+        call.result().complete(new ChangeResult.Refused(ChangeRefusal.CHANGE_IN_PROGRESS,
+                group.status().leader(), explanation));
+    }
+
+    /** Continues the open calls, after an event for which they may be waiting. */
     public void advance() {
-        if (isIdle()) {
-            current = null;
-        } else {
+        dropEnded();
+        if (!isIdle()) {
             effects.accept(new GroupEffect.AdvanceMembership());
         }
     }
 
-    /** Checks the current step. The next one gets a new status. */
+    private void dropEnded() {
+        open.removeIf(call -> call.result().isDone());
+    }
+
+    /** Checks the current step of each call. The next one gets a new status. */
     public void check(Status core) {
-        GroupEvent.ChangeMembers call = current;
-        if (call == null || call.result().isDone()) {
-            return;
-        }
-        if (position == call.steps().size()) {
+        dropEnded();
+        List.copyOf(open).forEach(call -> check(call, core));
+    }
+
+    private void check(OpenCall call, Status core) {
+        if (call.remaining().isEmpty()) {
             call.result().complete(new ChangeResult.Done(core.config().toConfState()));
             return;
         }
         var view = new MembershipView(group.memberId(), core, group.health(),
                 group.status().isRemoved(), group.now());
-        switch (call.steps().get(position).advance(view)) {
+        switch (call.remaining().element().advance(view)) {
             case MembershipStep.Verdict.Next() -> {
-                position++;
+                call.remaining().remove();
                 advance();
             }
             case MembershipStep.Verdict.Wait() -> {
@@ -183,14 +216,12 @@ public final class MembershipCalls implements GroupPart {
 
     @Override
     public boolean isIdle() {
-        return current == null || current.result().isDone();
+        return open.isEmpty();
     }
 
     @Override
     public void stop() {
-        if (current != null) {
-            current.result().complete(
-                    new ChangeResult.Unknown(UnknownCause.STOPPED, group.status().leader()));
-        }
+        var unknown = new ChangeResult.Unknown(UnknownCause.STOPPED, group.status().leader());
+        List.copyOf(open).forEach(call -> call.result().complete(unknown));
     }
 }

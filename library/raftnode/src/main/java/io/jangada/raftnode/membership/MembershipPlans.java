@@ -1,6 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
+import static io.jangada.raftnode.membership.MembershipSteps.check;
+import static io.jangada.raftnode.membership.MembershipSteps.together;
+import static io.jangada.raftnode.membership.MembershipSteps.when;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
@@ -11,116 +15,144 @@ import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.membership.AddressCheck.Claim;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
-import io.jangada.raftnode.protocol.internal.VoterChange;
 import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Lists the steps of each call of {@code Membership}, which describes them. Immutable. */
-record MembershipPlans(MembershipCalls calls, Peers peers) {
-    List<MembershipStep> of(VoterChange change) {
-        return switch (change.verb()) {
+/**
+ * Lists the steps of one call of {@code Membership}, which describes them. Immutable.
+ *
+ * @param exclusive keeps other calls from changing the voters until this one ends
+ */
+record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclusive) {
+    List<MembershipStep> ofOwn(ChangeRequest change) {
+        MembershipStep routed = calls.routed(change, view -> change.verb().hasAttachment()
+                || (change.verb() == ChangeRequest.Verb.REMOVE
+                        && view.config().learners().contains(change.leaving())));
+        // This host shows a new address only once it has found the member there.
+        return change.verb() == ChangeRequest.Verb.UPDATE
+                ? of(change, when(view -> !view.leads(),
+                        calls.addressChecked(change.member(), Claim.ANNOUNCED)), routed)
+                : of(change, routed);
+    }
+
+    /** Only a leader begins a forwarded call, so two members that take each other for the leader make no loop. */
+    List<MembershipStep> ofForwarded(ChangeRequest change) {
+        return of(change, together(onLeader(), calls.currentView()));
+    }
+
+    private List<MembershipStep> of(ChangeRequest change, MembershipStep... first) {
+        List<MembershipStep> steps = switch (change.verb()) {
+            case ADD_LEARNER -> addLearner(change.member(), change.attachment());
+            case UPDATE -> update(change.member(), change.attachment());
             case ADD_VOTER -> addVoter(change.member(), change.within());
             case PROMOTE -> promote(change.joining());
             case REMOVE -> remove(change.leaving());
             case REPLACE -> replace(change.leaving(), change.member(), change.within());
-            case MOVE -> move(change.leaving(), change.member(), change.within());
+            case MOVE -> move(change);
         };
+        return Stream.concat(Stream.of(first), steps.stream()).toList();
     }
 
-    List<MembershipStep> addLearner(Member member, Bytes attachment) {
-        return List.of(
-                unlessThere(member, view -> view.config().isVoter(member.id())
-                        || (view.isLearner(member.id()) && !hasOtherAddress(member))),
-                present(member), asLearner(member, attachment), calls.settled());
-    }
-
-    List<MembershipStep> update(Member member, Bytes attachment) {
-        ConfChange update = change(ConfChangeType.UPDATE_NODE, member, attachment);
-        return List.of(MembershipSteps.check(view -> unlessMember(view, member.id())),
-                calls.addressChecked(member, Claim.ANNOUNCED),
-                calls.propose(view -> Optional.of(update)));
-    }
-
-    private List<MembershipStep> addVoter(Member member, Duration within) {
-        return List.of(
-                unlessThere(member, view -> view.config().isVoter(member.id())),
-                onLeader(), present(member), asLearner(member, Bytes.EMPTY), calls.settled(),
-                calls.caughtUp(member, within), present(member),
-                calls.quorumKept(voters -> voters.with(member.id())),
-                joint(List.of(single(ConfChangeType.ADD_NODE, member.id())),
-                        List.of(member)),
+    private List<MembershipStep> addLearner(Member member, Bytes attachment) {
+        MembershipStep isNew = unlessThere(member, view -> view.config().isVoter(member.id())
+                || (view.isLearner(member.id()) && !hasOtherAddress(member)));
+        return List.of(isNew, present(member), asLearner(isNew, member, attachment),
                 calls.settled());
     }
 
+    private List<MembershipStep> update(Member member, Bytes attachment) {
+        ConfChange update = change(ConfChangeType.UPDATE_NODE, member, attachment);
+        return List.of(known(member.id()), calls.addressChecked(member, Claim.ANNOUNCED),
+                calls.propose(known(member.id()), view -> Optional.of(update)));
+    }
+
+    private List<MembershipStep> addVoter(Member member, Duration within) {
+        return List.of(exclusive,
+                unlessThere(member, view -> view.config().isVoter(member.id())),
+                present(member), asLearner(onLeader(), member, Bytes.EMPTY), calls.settled(),
+                calls.caughtUp(member, within), present(member),
+                promotion(member.id(), List.of(member)), calls.settled());
+    }
+
     private List<MembershipStep> promote(long id) {
-        return List.of(
-                MembershipSteps.check(view -> view.config().isVoter(id)
+        return List.of(exclusive,
+                check(view -> view.config().isVoter(id)
                         ? refusal(view, ChangeRefusal.ALREADY_THERE, id)
                         : unlessMember(view, id)),
-                onLeader(), calls.caughtUp(id), calls.quorumKept(voters -> voters.with(id)),
-                joint(List.of(single(ConfChangeType.ADD_NODE, id)), List.of()), calls.settled());
+                calls.caughtUp(id), promotion(id, List.of()), calls.settled());
     }
 
     private List<MembershipStep> remove(long id) {
+        Predicate<MembershipView> votes = view -> view.config().isVoter(id);
+        Predicate<MembershipView> votesHere = votes.and(view -> id == view.member());
         ConfChange demotion = simple(single(ConfChangeType.ADD_LEARNER_NODE, id), List.of());
-        MembershipStep quorumKept = calls.quorumKept(voters -> voters.without(id));
-        MembershipStep handedOver = calls.handedOver();
-        return List.of(
-                MembershipSteps.check(view -> unlessMember(view, id)),
-                view -> view.config().isVoter(id) ? quorumKept.advance(view) : MembershipSteps.NEXT,
-                view -> id == view.member() && view.config().isVoter(id)
-                        ? handedOver.advance(view)
-                        : MembershipSteps.NEXT,
-                calls.propose(view -> view.config().isVoter(id)
-                        ? Optional.of(demotion)
-                        : Optional.empty()),
-                removal(id), calls.settled());
+        MembershipStep quorumKept = together(exclusive,
+                calls.quorumKept(voters -> voters.without(id)));
+        return List.of(known(id), when(votesHere, quorumKept), when(votesHere, calls.handedOver()),
+                when(votesHere, passedOn(ChangeRequest.removal(id))),
+                when(votes, calls.propose(unlessHandedOver(id, quorumKept),
+                        view -> Optional.of(demotion).filter(ignored -> votes.test(view)))),
+                removalPassedOn(id), removal(id), calls.settled());
     }
 
     private List<MembershipStep> replace(long dead, Member member, Duration within) {
-        return List.of(
-                MembershipSteps.check(view -> unlessMember(view, dead)),
+        return List.of(exclusive, known(dead),
                 unlessThere(member, view -> view.config().isVoter(member.id())),
-                onLeader(),
-                MembershipSteps.check(view -> view.member() == dead
+                check(view -> view.member() == dead
                         ? refusal(view, ChangeRefusal.LEADS, dead)
                         : Optional.empty()),
-                present(member), asLearner(member, Bytes.EMPTY), calls.settled(),
+                present(member), asLearner(onLeader(), member, Bytes.EMPTY), calls.settled(),
                 calls.caughtUp(member, within), present(member),
-                calls.quorumKept(voters -> voters.without(dead).with(member.id())),
-                joint(List.of(single(ConfChangeType.ADD_LEARNER_NODE, dead),
-                        single(ConfChangeType.ADD_NODE, member.id())), List.of(member)),
-                calls.settled(), removal(dead), calls.settled());
+                swap(dead, member), calls.settled(),
+                removalPassedOn(dead), removal(dead), calls.settled());
     }
 
-    private List<MembershipStep> move(long from, Member to, Duration within) {
+    private List<MembershipStep> move(ChangeRequest change) {
+        long from = change.leaving();
+        Member to = change.member();
         Predicate<MembershipView> oldVotes = view -> view.config().isVoter(from);
         Predicate<MembershipView> newWaits = view -> !view.config().isVoter(to.id());
-        ConfChangeSingle promotion = single(ConfChangeType.ADD_NODE, to.id());
-        MembershipStep swap = joint(
-                List.of(single(ConfChangeType.ADD_LEARNER_NODE, from), promotion),
-                List.of(to));
-        return List.of(onLeader(), calls.settled(),
-                MembershipSteps.check(view -> unlessMovable(view, from, to.id())),
-                present(to), MembershipSteps.when(newWaits, asLearner(to, Bytes.EMPTY)),
-                MembershipSteps.when(newWaits, calls.caughtUp(to, within)), present(to),
-                MembershipSteps.when(oldVotes.or(newWaits),
-                        calls.quorumKept(voters -> voters.without(from).with(to.id()))),
+        Predicate<MembershipView> leaves = view -> from == view.member();
+        return List.of(exclusive, calls.settled(),
+                check(view -> unlessMovable(view, from, to.id())),
+                present(to), when(newWaits, asLearner(onLeader(), to, Bytes.EMPTY)),
+                when(newWaits, calls.caughtUp(to, change.within())), present(to),
+                when(leaves, quorumAfterSwap(from, to)),
                 // The only voter needs a second one to hand over to.
-                MembershipSteps.when(newWaits.and(view -> view.config().incoming().size() == 1),
-                        joint(List.of(promotion), List.of(to))),
+                when(newWaits.and(view -> view.config().incoming().size() == 1),
+                        promotion(to.id(), List.of(to))),
                 calls.settled(),
-                MembershipSteps.when(view -> from == view.member(),
-                        calls.quorumKept(voters -> voters)),
-                MembershipSteps.when(view -> from == view.member(),
-                        calls.handedOver()),
-                MembershipSteps.when(oldVotes.or(newWaits), swap), calls.settled(),
-                MembershipSteps.when(view -> view.isMember(from), removal(from)), calls.settled());
+                when(leaves, calls.quorumKept(voters -> voters)), when(leaves, calls.handedOver()),
+                when(leaves, passedOn(change)),
+                when(oldVotes.or(newWaits), swap(from, to)), calls.settled(),
+                removalPassedOn(from), removal(from), calls.settled());
+    }
+
+    /** If this member no longer leads, lets its successor make the {@code rest} of the call. */
+    private MembershipStep passedOn(ChangeRequest rest) {
+        return when(view -> !view.leads(), calls.routed(rest, view -> true));
+    }
+
+    private MembershipStep removalPassedOn(long id) {
+        return when(view -> view.isMember(id), passedOn(ChangeRequest.removal(id)));
+    }
+
+    /* A leader that leaves has checked the quorum before its hand-over. It cannot do so again if it stands in for its successor. */
+    private static MembershipStep unlessHandedOver(long leaving, MembershipStep quorumKept) {
+        return view -> leaving == view.member() && !view.leads()
+                ? MembershipSteps.NEXT
+                : quorumKept.advance(view);
+    }
+
+    private static MembershipStep known(long id) {
+        return check(view -> unlessMember(view, id));
     }
 
     private static Optional<ChangeResult> unlessMovable(MembershipView view, long from, long to) {
@@ -173,10 +205,10 @@ record MembershipPlans(MembershipCalls calls, Peers peers) {
     }
 
     /** Adds the learner, or corrects its address. */
-    private MembershipStep asLearner(Member member, Bytes attachment) {
+    private MembershipStep asLearner(MembershipStep guard, Member member, Bytes attachment) {
         ConfChange addition = change(ConfChangeType.ADD_LEARNER_NODE, member, attachment);
         ConfChange correction = change(ConfChangeType.UPDATE_NODE, member, attachment);
-        return calls.propose(view -> view.isMember(member.id())
+        return calls.propose(guard, view -> view.isMember(member.id())
                 ? Optional.of(correction).filter(ignored -> hasOtherAddress(member))
                 : Optional.of(addition));
     }
@@ -186,9 +218,33 @@ record MembershipPlans(MembershipCalls calls, Peers peers) {
                 && !member.addresses().equals(peers.addresses(member.id()).current());
     }
 
+    private MembershipStep promotion(long id, List<Member> addresses) {
+        return joint(together(known(id), calls.quorumKept(voters -> voters.with(id))),
+                List.of(single(ConfChangeType.ADD_NODE, id)), addresses);
+    }
+
+    private MembershipStep swap(long from, Member to) {
+        return joint(
+                together(known(from), known(to.id()),
+                        unlessHandedOver(from, quorumAfterSwap(from, to))),
+                List.of(single(ConfChangeType.ADD_LEARNER_NODE, from),
+                        single(ConfChangeType.ADD_NODE, to.id())),
+                List.of(to));
+    }
+
+    private MembershipStep quorumAfterSwap(long from, Member to) {
+        return calls.quorumKept(voters -> voters.without(from).with(to.id()));
+    }
+
+    /** Removes a learner, unless another call or a repair has promoted it meanwhile. */
     private MembershipStep removal(long id) {
         ConfChange change = simple(single(ConfChangeType.REMOVE_NODE, id), List.of());
-        return calls.propose(view -> Optional.of(change));
+        MembershipStep hasNoVote = view -> view.config().incoming().contains(id)
+                ? MembershipSteps.refused(ChangeRefusal.CHANGE_IN_PROGRESS, view,
+                        "member " + Long.toHexString(id) + " has been promoted in the meantime")
+                : MembershipSteps.NEXT;
+        return when(view -> view.isMember(id),
+                calls.propose(hasNoVote, view -> Optional.of(change)));
     }
 
     private static ConfChange change(ConfChangeType type, Member member, Bytes attachment) {
@@ -197,10 +253,11 @@ record MembershipPlans(MembershipCalls calls, Peers peers) {
                 MemberAddresses.encode(List.of(member), attachment));
     }
 
-    private MembershipStep joint(List<ConfChangeSingle> steps, List<Member> addresses) {
+    private MembershipStep joint(MembershipStep guard, List<ConfChangeSingle> steps,
+            List<Member> addresses) {
         ConfChange change = new ConfChange.V2(ConfChangeTransition.JOINT_IMPLICIT, steps,
                 MemberAddresses.encode(addresses));
-        return calls.propose(view -> Optional.of(change));
+        return calls.propose(guard, view -> Optional.of(change));
     }
 
     private static ConfChange simple(ConfChangeSingle step, List<Member> addresses) {

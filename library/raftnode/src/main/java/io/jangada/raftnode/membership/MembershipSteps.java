@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
+import io.jangada.raft.DropReason;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.quorum.IdSet;
@@ -14,6 +15,7 @@ import io.jangada.raftnode.state.MembershipStep.Verdict;
 import io.jangada.raftnode.state.MembershipView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,6 +46,19 @@ final class MembershipSteps {
                 hasBegun = hasBegun || isNeeded.test(view);
                 return hasBegun ? step.advance(view) : NEXT;
             }
+        };
+    }
+
+    /** Passes once all {@code steps} pass on the same view. So a step may be checked again after it has passed. */
+    static MembershipStep together(MembershipStep... steps) {
+        return view -> {
+            for (MembershipStep step : steps) {
+                Verdict verdict = step.advance(view);
+                if (!verdict.equals(NEXT)) {
+                    return verdict;
+                }
+            }
+            return NEXT;
         };
     }
 
@@ -166,8 +181,12 @@ final class MembershipSteps {
      * Proposes a change, if one is needed, and waits for its result. If the leader still has an
      * earlier change in progress, or was just elected, this step proposes the change again for a
      * limited time. It retries at most once in a tick, because each attempt adds an entry to the log.
+     *
+     * <p>Other calls and repairs change the members too. So each attempt first passes the guard, and a leader's attempt holds only for the
+     * members that the guard has seen.
      */
     static final class Change implements MembershipStep {
+        private final MembershipStep guard;
         private final Function<MembershipView, Optional<ConfChange>> change;
         private final Consumer<GroupEffect> effects;
         private final long patienceTicks;
@@ -176,8 +195,9 @@ final class MembershipSteps {
         private long retryTick = -1;
         private boolean removesThis;
 
-        Change(Function<MembershipView, Optional<ConfChange>> change, Consumer<GroupEffect> effects,
-                long patienceTicks) {
+        Change(MembershipStep guard, Function<MembershipView, Optional<ConfChange>> change,
+                Consumer<GroupEffect> effects, long patienceTicks) {
+            this.guard = guard;
             this.change = change;
             this.effects = effects;
             this.patienceTicks = patienceTicks;
@@ -186,40 +206,78 @@ final class MembershipSteps {
         @Override
         public Verdict advance(MembershipView view) {
             if (proposed == null) {
+                Verdict verdict = guard.advance(view);
                 Optional<ConfChange> wanted = change.apply(view);
-                if (wanted.isEmpty()) {
-                    return NEXT;
+                if (!verdict.equals(NEXT) || wanted.isEmpty()) {
+                    return verdict;
                 }
                 removesThis = wanted.get().changes().stream()
                         .anyMatch(one -> one.type() == ConfChangeType.REMOVE_NODE
                                 && one.nodeId() == view.member());
                 lastTick = lastTick < 0 ? view.nowTick() + patienceTicks : lastTick;
                 proposed = new CompletableFuture<>();
-                effects.accept(new GroupEffect.ProposeChange(wanted.get(), proposed));
+                effects.accept(view.leads()
+                        ? new GroupEffect.ProposeAsLeader(wanted.get(), proposed)
+                        : new GroupEffect.ProposeChange(wanted.get(), proposed));
             }
             if (removesThis && view.isRemoved()) {
-                // The other members may disconnect before they send this member the commit.
+                // The leader may drop this member before it has sent it the commit.
                 return NEXT;
             }
             MembershipResult result = proposed.getNow(null);
             return switch (result) {
                 case null -> WAIT;
                 case MembershipResult.Changed ignored -> NEXT;
+                case MembershipResult.Refused(DropReason reason, long ignored) when reason == DropReason.LEADER_CHANGED
+                        && view.nowTick() < lastTick ->
+                    retry(view);
                 case MembershipResult.Refused refused ->
                     refused(ChangeRefusal.NOT_TAKEN, view, refused.reason().name());
                 case MembershipResult.Invalid invalid when invalid.mayRetry()
-                        && view.nowTick() < lastTick -> {
-                    if (view.nowTick() > retryTick) {
-                        retryTick = view.nowTick();
-                        proposed = null;
-                    }
-                    yield WAIT;
-                }
+                        && view.nowTick() < lastTick ->
+                    retry(view);
                 case MembershipResult.Invalid invalid ->
                     refused(ChangeRefusal.CHANGE_IN_PROGRESS, view, invalid.explanation());
                 case MembershipResult.Unknown unknown -> new Verdict.End(
                         new ChangeResult.Unknown(unknown.cause(), view.leader()));
             };
+        }
+
+        private Verdict retry(MembershipView view) {
+            if (view.nowTick() > retryTick) {
+                retryTick = view.nowTick();
+                proposed = null;
+            }
+            return WAIT;
+        }
+    }
+
+    /** Waits briefly until no other call changes the voters: a new leader may just be finishing the call of its predecessor. */
+    static final class Exclusive implements MembershipStep {
+        private final BooleanSupplier getsTurn;
+        private final long patienceTicks;
+        private long lastTick = -1;
+        private boolean hasTurn;
+
+        Exclusive(BooleanSupplier getsTurn, long patienceTicks) {
+            this.getsTurn = getsTurn;
+            this.patienceTicks = patienceTicks;
+        }
+
+        @Override
+        public Verdict advance(MembershipView view) {
+            if (!view.leads()) {
+                return notLeader(view);
+            }
+            hasTurn = hasTurn || getsTurn.getAsBoolean();
+            if (hasTurn) {
+                return NEXT;
+            }
+            lastTick = lastTick < 0 ? view.nowTick() + patienceTicks : lastTick;
+            return view.nowTick() < lastTick
+                    ? WAIT
+                    : refused(ChangeRefusal.CHANGE_IN_PROGRESS, view,
+                            "another call is changing the voters");
         }
     }
 

@@ -72,8 +72,8 @@ final class PendingProposals<T> {
     final class Pending extends GroupEvent.Propose implements SequenceMap.Numbered {
         private final long sequence;
         private final CompletableFuture<T> future;
-        /** The term in which this member must lead; 0 for any leader. */
-        private long boundTerm;
+        /** The term of a command, or the membership index of a change, at which this member must lead; 0 for any leader. */
+        private long premise;
         private boolean waitsForFlush;
         /** The node loop may lower it. */
         private long deadlineTick;
@@ -110,7 +110,7 @@ final class PendingProposals<T> {
 
         @Override
         protected boolean isWanted() {
-            if (boundTerm != 0 && !leadsIn.test(boundTerm)) {
+            if (premise != 0 && !leadsAt.test(premise)) {
                 refuse(DropReason.LEADER_CHANGED);
             }
             return !ended;
@@ -129,9 +129,9 @@ final class PendingProposals<T> {
             }
         }
 
-        /** Posts the proposal. Unless {@code inTerm} is 0, the core takes it only while this member leads in that term. */
-        void post(Inbox inbox, long inTerm, boolean isFlushedLater) {
-            boundTerm = inTerm;
+        /** Posts the proposal. Unless {@code assumed} is 0, the core takes it only while this member leads at that premise. */
+        void post(Inbox inbox, long assumed, boolean isFlushedLater) {
+            premise = assumed;
             waitsForFlush = isFlushedLater;
             inbox.post(this);
         }
@@ -180,7 +180,7 @@ final class PendingProposals<T> {
     private final Endings<T> endings;
     private final LongSupplier leader;
     private final LongSupplier coreTerm;
-    private final LongPredicate leadsIn;
+    private final LongPredicate leadsAt;
     /** No proposal times out before this tick. Node loop. */
     private long firstDeadlineTick;
 
@@ -191,16 +191,16 @@ final class PendingProposals<T> {
      *     the same numbers
      * @param leader returns the current leader's ID
      * @param coreTerm returns the core's term, on the node loop
-     * @param leadsIn whether the core leads in a term, on the node loop
+     * @param leadsAt whether the core leads, and a proposal's premise holds; on the node loop
      */
     PendingProposals(long firstSequence, int countMax, Endings<T> endings, LongSupplier leader,
-            LongSupplier coreTerm, LongPredicate leadsIn) {
+            LongSupplier coreTerm, LongPredicate leadsAt) {
         sequence = new AtomicLong(firstSequence);
         pending = new SequenceMap<>(countMax);
         this.endings = endings;
         this.leader = leader;
         this.coreTerm = coreTerm;
-        this.leadsIn = leadsIn;
+        this.leadsAt = leadsAt;
     }
 
     long nextSequence() {

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -83,18 +84,19 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
         timeoutTicks = group.ticksIn(group.config().proposalTimeout().toNanos());
         // A stamped command names no proposer. So the members' numbers must differ, even if their generators have the same seed.
         commands = pending(group, random.nextLong() + SPREAD * group.memberId(),
-                new PendingProposals.CommandEndings<>());
-        changes = pending(group, random.nextLong(), new PendingProposals.ChangeEndings());
+                new PendingProposals.CommandEndings<>(), group.core()::term);
+        changes = pending(group, random.nextLong(), new PendingProposals.ChangeEndings(),
+                () -> group.status().membership().index());
         forwarded = new Forwarded(group.id(), group.memberId(), network, inbox, commands, changes);
         lost = new LostProposals(group, List.of(commands, changes));
     }
 
     private static <T> PendingProposals<T> pending(Group group, long firstSequence,
-            PendingProposals.Endings<T> endings) {
+            PendingProposals.Endings<T> endings, LongSupplier premise) {
         CoreView core = group.core();
         return new PendingProposals<>(firstSequence, group.config().limits().pendingProposalsMax(),
                 endings, () -> group.status().leader(), core::term,
-                term -> core.term() == term && core.leader() == group.memberId());
+                assumed -> premise.getAsLong() == assumed && core.leader() == group.memberId());
     }
 
     /**
@@ -132,9 +134,22 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
 
     /** Proposes {@code change}, and completes {@code result}. */
     public void propose(ConfChange change, CompletableFuture<MembershipResult> result) {
+        propose(change, 0, result);
+    }
+
+    /**
+     * Proposes a change that this leader has checked against its present members. If it no longer leads when the core gets the change, or the
+     * members have changed, the result is {@link DropReason#LEADER_CHANGED}. The core itself refuses the change while another one is unapplied.
+     */
+    public void proposeAsLeader(ConfChange change, CompletableFuture<MembershipResult> result) {
+        propose(change, group.status().membership().index(), result);
+    }
+
+    private void propose(ConfChange change, long membershipIndex,
+            CompletableFuture<MembershipResult> result) {
         long sequence = changes.nextSequence();
         if (!maybePost(changes.change(ConfChangeEntries.seal(change, group.memberId(), sequence),
-                sequence, result, deadlineTick()), 0)) {
+                sequence, result, deadlineTick()), membershipIndex)) {
             result.complete(
                     new MembershipResult.Refused(DropReason.OVERLOADED, group.status().leader()));
         }
@@ -173,7 +188,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
         return group.status().requestTick() + timeoutTicks;
     }
 
-    private boolean maybePost(PendingProposals<?>.@Nullable Pending proposal, long term) {
+    private boolean maybePost(PendingProposals<?>.@Nullable Pending proposal, long premise) {
         if (proposal == null) {
             return false;
         }
@@ -181,7 +196,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
         if (isFromCallback) {
             owesFlush = true;
         }
-        proposal.post(inbox, term, isFromCallback);
+        proposal.post(inbox, premise, isFromCallback);
         if (group.isStopped()) { // The group may have ended its open proposals before this one came.
             giveUpAll();
         }

@@ -40,6 +40,11 @@ public sealed interface GroupEffect {
     /** Propose an empty entry, which no state machine gets. */
     record ProposeEmpty() implements GroupEffect {}
 
+    /** Proposes a change that the core takes only if this member still leads, and the members are still the present ones. */
+    record ProposeAsLeader(ConfChange change, CompletableFuture<MembershipResult> result)
+            implements
+                GroupEffect {}
+
     record ProposeChange(ConfChange change, CompletableFuture<MembershipResult> result)
             implements
                 GroupEffect {}

@@ -106,7 +106,9 @@ public sealed interface GroupEvent {
         }
     }
 
-    record ChangeMembers(List<MembershipStep> steps, CompletableFuture<ChangeResult> result)
+    /** A call of {@code Membership}. It {@code isOwn} if it comes from this member's application, and not from a peer. */
+    record ChangeMembers(List<MembershipStep> steps, boolean isOwn,
+            CompletableFuture<ChangeResult> result)
             implements
                 Call {
         @Override

@@ -13,7 +13,7 @@ import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import java.util.List;
 
 /**
- * The leader's result of a forwarded {@link VoterChange}. Immutable.
+ * The leader's result of a forwarded {@link ChangeRequest}. Immutable.
  *
  * @param index the index of the leader's membership after the call
  */

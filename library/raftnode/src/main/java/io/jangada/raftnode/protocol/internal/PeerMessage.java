@@ -66,12 +66,13 @@ public sealed interface PeerMessage {
                 new Kind<>(23, V5, LineageKnown.class,
                         in -> new LineageKnown(Run.read(in), in.int64(), Lineage.read(in))),
                 new Kind<>(24, V5, ChangeWanted.class,
-                        in -> new ChangeWanted(in.int64(), in.int64(), VoterChange.read(in))),
+                        in -> new ChangeWanted(in.int64(), in.int64(), ChangeRequest.read(in))),
                 new Kind<>(28, V6, HistoryWanted.class,
                         in -> new HistoryWanted(in.int64(), in.int64(), in.int32(),
                                 in.list(GroupHistory.HOSTS_MAX, in::int64))),
                 new Kind<>(29, V6, DeclaredNew.class,
-                        in -> new DeclaredNew(in.int64(), in.int64(), in.entryId(), Run.read(in)))));
+                        in -> new DeclaredNew(in.int64(), in.int64(), in.entryId(),
+                                Run.read(in)))));
 
         private Tags() {}
     }
@@ -487,8 +488,8 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Asks the leader to make a change. The receiver never forwards it. The {@link Answer} has a {@link ChangeAnswer}. */
-    record ChangeWanted(long number, long group, VoterChange change) implements PeerMessage {
+    /** Asks the leader to make a change. A receiver that does not lead refuses it. The {@link Answer} has a {@link ChangeAnswer}. */
+    record ChangeWanted(long number, long group, ChangeRequest change) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {
             change.write(out.int64(number).int64(group));

@@ -60,7 +60,10 @@ class PeerMessageTest {
             3, GroupSet.NONE, 0, Skips.NONE, true, true, true,
             new Stalls(true, false, GroupSet.of(Set.of(7L))), true, 6),
             new PeerMessage.ChangeWanted(-5, 7,
-                    new VoterChange(VoterChange.Verb.MOVE, 3, 4, ADDRESSES, Duration.ofSeconds(9))),
+                    new ChangeRequest(ChangeRequest.Verb.MOVE, 3, 4, ADDRESSES,
+                            Duration.ofSeconds(9))),
+            new PeerMessage.ChangeWanted(-5, 7, new ChangeRequest(ChangeRequest.Verb.UPDATE, 0, 4,
+                    ADDRESSES, Duration.ZERO, Bytes.utf8("rack"))),
             RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.HistoryWanted(-5, 7, 2, List.of(4L, 3L)),
@@ -129,8 +132,10 @@ class PeerMessageTest {
         samples.put("superseded", new PeerMessage.Superseded(7, 9, lineage));
         samples.put("lineageKnown", new PeerMessage.LineageKnown(new Run(3, -9), 7, lineage));
         for (String verb : List.of("ADD_VOTER", "PROMOTE", "REMOVE", "REPLACE", "MOVE")) {
-            samples.put("changeWanted." + verb, new PeerMessage.ChangeWanted(-5, 7, new VoterChange(
-                    VoterChange.Verb.valueOf(verb), 3, 4, ADDRESSES, Duration.ofSeconds(9))));
+            samples.put("changeWanted." + verb,
+                    new PeerMessage.ChangeWanted(-5, 7, new ChangeRequest(
+                            ChangeRequest.Verb.valueOf(verb), 3, 4, ADDRESSES,
+                            Duration.ofSeconds(9))));
         }
         return samples;
     }

@@ -11,21 +11,27 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A call of {@code Membership} that only the leader can run. Immutable.
+ * A call of {@code Membership}, as the leader gets it. Immutable.
  *
  * @param leaving the member that leaves; 0 for none
- * @param joining the member that gets a vote; 0 for none
+ * @param joining the member that is added, promoted or updated; 0 for none
  * @param addresses those of the joining member
  * @param within the time in which that member must catch up
+ * @param attachment data for the state machine, if the verb has any
  */
-public record VoterChange(Verb verb, long leaving, long joining, List<HostPort> addresses,
-        Duration within) {
+public record ChangeRequest(Verb verb, long leaving, long joining, List<HostPort> addresses,
+        Duration within, Bytes attachment) {
     /** The name of the call. A message has it as text. */
     public enum Verb {
-        ADD_VOTER, PROMOTE, REMOVE, REPLACE, MOVE
+        ADD_VOTER, PROMOTE, REMOVE, REPLACE, MOVE, ADD_LEARNER, UPDATE;
+
+        /** Whether the call has an attachment. Such calls change no voter, and a leader takes them since version 6. */
+        public boolean hasAttachment() {
+            return this == ADD_LEARNER || this == UPDATE;
+        }
     }
 
-    public VoterChange {
+    public ChangeRequest {
         addresses = List.copyOf(addresses);
         if (verb == Verb.REPLACE && leaving == joining) {
             throw new IllegalArgumentException("member " + Long.toHexString(leaving)
@@ -40,6 +46,21 @@ public record VoterChange(Verb verb, long leaving, long joining, List<HostPort> 
         }
     }
 
+    /** A call without an attachment. */
+    public ChangeRequest(Verb verb, long leaving, long joining, List<HostPort> addresses,
+            Duration within) {
+        this(verb, leaving, joining, addresses, within, Bytes.EMPTY);
+    }
+
+    /** A call with an attachment. */
+    public ChangeRequest(Verb verb, Member member, Bytes attachment) {
+        this(verb, 0, member.id(), member.addresses(), Duration.ZERO, attachment);
+    }
+
+    public static ChangeRequest removal(long id) {
+        return new ChangeRequest(Verb.REMOVE, id, 0, List.of(), Duration.ZERO);
+    }
+
     /** The joining member. */
     public Member member() {
         return new Member(joining, addresses);
@@ -49,12 +70,17 @@ public record VoterChange(Verb verb, long leaving, long joining, List<HostPort> 
         out.sizedBytes(Bytes.utf8(verb.name())).int64(leaving).int64(joining);
         MemberAddresses.writeAddresses(out, addresses);
         out.int64(within.toNanos());
+        if (verb.hasAttachment()) {
+            out.sizedBytes(attachment);
+        }
     }
 
-    static VoterChange read(FieldReader in) {
+    static ChangeRequest read(FieldReader in) {
         try {
-            return new VoterChange(Verb.valueOf(in.sizedBytes().toUtf8()), in.int64(), in.int64(),
-                    MemberAddresses.readAddresses(in), Duration.ofNanos(in.int64()));
+            Verb verb = Verb.valueOf(in.sizedBytes().toUtf8());
+            return new ChangeRequest(verb, in.int64(), in.int64(),
+                    MemberAddresses.readAddresses(in), Duration.ofNanos(in.int64()),
+                    verb.hasAttachment() ? in.sizedBytes() : Bytes.EMPTY);
         } catch (IllegalArgumentException invalid) {
             throw new MalformedFieldException("an invalid change: " + invalid.getMessage());
         }

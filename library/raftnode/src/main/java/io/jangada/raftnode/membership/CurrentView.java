@@ -1,0 +1,42 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.membership;
+
+import io.jangada.raftnode.ChangeRefusal;
+import io.jangada.raftnode.ReadResult;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
+import io.jangada.raftnode.state.MembershipStep;
+import io.jangada.raftnode.state.MembershipView;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits for a linearizable read, after which this member has applied every change that was committed before the call. A leader needs it too: it
+ * may apply late, or may have been replaced. Belongs to the node loop.
+ */
+final class CurrentView implements MembershipStep {
+    private final Supplier<CompletableFuture<ReadResult>> readIndex;
+    private final Inbox inbox;
+    private @Nullable CompletableFuture<ReadResult> read;
+
+    CurrentView(Supplier<CompletableFuture<ReadResult>> readIndex, Inbox inbox) {
+        this.readIndex = readIndex;
+        this.inbox = inbox;
+    }
+
+    @Override
+    public Verdict advance(MembershipView view) {
+        if (read == null) {
+            read = readIndex.get();
+            var unusedEnd = read.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
+        }
+        return switch (read.getNow(null)) {
+            case null -> MembershipSteps.WAIT;
+            case ReadResult.Ready ignored -> MembershipSteps.NEXT;
+            case ReadResult.Refused refused ->
+                MembershipSteps.refused(ChangeRefusal.NOT_TAKEN, view,
+                        "the current members are unknown: " + refused.reason());
+        };
+    }
+}
