@@ -11,15 +11,20 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.mvcc.ReadView;
+import io.jangada.network.Network;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.Member;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.ReadResult;
+import io.jangada.raftnode.peers.AddressBook;
+import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.peers.Peers;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
@@ -43,6 +48,31 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class MemberScenariosTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
+
+    /**
+     * A host restarts at its third address, and its groups replay the first two in turns. The hints change while the host looks for itself,
+     * so it drops the result. Then they change back. The host must search again, or it would show its second address for good.
+     */
+    @Test
+    void searchIsRepeatedAfterItsHintsHaveChangedBack() {
+        Member first = Member.of(1, "first:1");
+        Member second = Member.of(1, "second:1");
+        Testbed bed = new Testbed(1, "addresses", new Trace(() -> 0));
+        Network network = bed.network(1);
+        AddressBook book = new AddressBook(1, network, AddressFile.ofHost(new MemoryDisk(), SimulatedMember.DIRECTORY), Runnable::run);
+        Peers peers = new Peers(1, network, book, bed.time.clock());
+        peers.answered(1, second.addresses().getFirst());
+        peers.configure(1, List.of(Testbed.member(1)));
+
+        peers.learn(List.of(first), AddressBook.Age.UNKNOWN);
+        bed.time.runFor(Duration.ofMillis(1));
+        peers.learn(List.of(second), AddressBook.Age.UNKNOWN);
+        peers.checkAddresses();
+        bed.time.runFor(Duration.ofMillis(1));
+        peers.checkAddresses();
+
+        assertThat(book.member(1)).isEqualTo(Testbed.member(1));
+    }
 
     /**
      * Member 3 loses its disk, and an operator copies the new disk during the recovery. Later the member starts from that copy, and so

@@ -228,9 +228,11 @@ public final class AddressBook {
         unsettled.add(id);
         if (search.isDone()) {
             known.search = null;
-            if (all(known).equals(known.searched)) { // Otherwise the result is outdated.
+            if (all(known).equals(known.searched)) {
                 search.join().ifPresentOrElse(address -> found(id, known, address),
                         () -> notFound(id, known));
+            } else { // The result is outdated. Another search is due, even if the hints change back.
+                known.searched = List.of();
             }
         }
     }
