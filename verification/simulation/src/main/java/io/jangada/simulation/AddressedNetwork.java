@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.network.HostPort;
 import io.jangada.network.ListenException;
 import io.jangada.network.LoopbackHub;
@@ -19,16 +21,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** A member's network in a {@link LoopbackHub} that reaches a peer only at the right address. The hub itself ignores addresses. */
 final class AddressedNetwork implements Network {
-    private final LoopbackHub hub;
     private final long member;
-    private final Network network;
     private final Executor executor;
     private final boolean locates;
     private final LongFunction<HostPort> realAddress;
     private final Map<Long, List<HostPort>> addresses = new TreeMap<>();
+    private LoopbackHub hub;
+    private Network network;
+    private @Nullable NetworkListener listener;
 
     AddressedNetwork(LoopbackHub hub, long member, Executor executor,
             boolean locates, LongFunction<HostPort> realAddress) {
@@ -40,12 +44,27 @@ final class AddressedNetwork implements Network {
         network = hub.join(member, executor);
     }
 
+    /** Moves the started member to {@code next}, and returns the hub that it has left. */
+    LoopbackHub moveTo(LoopbackHub next) {
+        LoopbackHub left = hub;
+        network.close();
+        hub = next;
+        network = next.join(member, executor);
+        try {
+            network.start(requireNonNull(listener));
+        } catch (ListenException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+        return left;
+    }
+
     private boolean finds(long peer) {
         return addresses.getOrDefault(peer, List.of()).contains(realAddress.apply(peer));
     }
 
     @Override
     public void start(NetworkListener listener) throws ListenException {
+        this.listener = listener;
         network.start(listener);
     }
 

@@ -3,9 +3,7 @@ package io.jangada.simulation;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.GroupStart;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +13,6 @@ import java.util.TreeSet;
 
 /** What the operator of a {@link LongRun} knows of a group: its hosts, and what each of its generations has acknowledged. */
 final class AgingGroup {
-    /** Short, because idle virtual time takes most of the CPU time of a run. */
-    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(2);
-
     final long number;
     final List<Long> founders;
     /** The voters of the valid generation. */
@@ -41,11 +36,8 @@ final class AgingGroup {
     }
 
     GroupConfig config(GroupStart how, Collection<Long> members) {
-        return GroupConfig.builder(number, how, members.stream().map(Testbed::member).toList())
-                .snapshotCount(snapshotCount).catchUpEntries(catchUpEntries)
-                .proposalTimeout(PROPOSAL_TIMEOUT)
-                .limits(GroupLimits.DEFAULT.withProposalBytesMax(OperatedHost.COMMAND_BYTES_MAX))
-                .build();
+        return Testbed.config(number, how, members)
+                .snapshotCount(snapshotCount).catchUpEntries(catchUpEntries).build();
     }
 
     /** What the valid generation has acknowledged. */

@@ -52,6 +52,10 @@ public final class Simulation {
     }
 
     private void run() {
+        if (scenario.seed() >= RepairRun.ALONE_SEED) {
+            loops.runFor(new RepairRun(scenario.seed(), trace).run(scenario.span()));
+            return;
+        }
         Disasters disasters = new Disasters(scenario);
         World first = new World(scenario, loops, trace);
         first.sitVoters();
@@ -67,6 +71,9 @@ public final class Simulation {
         }
         if (Operator.takesPart(scenario)) {
             new Operator(scenario.seed(), trace).run(scenario.span());
+        }
+        if (RepairRun.takesPart(scenario)) {
+            new RepairRun(scenario.seed(), trace).run(scenario.span());
         }
     }
 

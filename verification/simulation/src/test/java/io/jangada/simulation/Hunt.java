@@ -15,6 +15,8 @@ import java.util.List;
  */
 final class Hunt {
     private static final int OPTIONS = 4;
+    /** A repair run alone takes a fraction of the time of another seed. */
+    private static final int REPAIR_RUNS_PER_SEED = 10;
 
     private final long seeds;
     private final Duration span;
@@ -72,8 +74,11 @@ final class Hunt {
 
     private String hunted(PlantedBug bug) {
         long begunNanos = System.nanoTime();
-        for (long run = 0; run < seeds; run++) {
-            long seed = bug.firstSeed() + run * (bug.firstSeed() == 1 ? 1 : Shards.SEED_STEP);
+        boolean isRepair = bug.firstSeed() == RepairRun.ALONE_SEED;
+        long runs = isRepair ? REPAIR_RUNS_PER_SEED * seeds : seeds;
+        long step = isRepair || bug.firstSeed() == 1 ? 1 : Shards.SEED_STEP;
+        for (long run = 0; run < runs; run++) {
+            long seed = bug.firstSeed() + run * step;
             Scenario chosen = Scenario.of(seed, EnumSet.allOf(Fault.class), span);
             Scenario scenario = bug.faults().isEmpty() ? chosen : chosen.withFaults(bug.faults());
             if (Simulation.run(scenario) instanceof Verdict.Broken broken) {
@@ -81,7 +86,7 @@ final class Hunt {
                         + oneLine(broken.what());
             }
         }
-        return "survived\t" + seeds + "\t" + seconds(begunNanos);
+        return "survived\t" + runs + "\t" + seconds(begunNanos);
     }
 
     private static String oneLine(String text) {

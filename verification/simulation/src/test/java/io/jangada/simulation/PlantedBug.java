@@ -31,6 +31,7 @@ record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, S
     private static final String OPERATED = "Groups: operated";
     private static final String OF_A_PROGRAM = "Groups: of a program";
     private static final String OLD = "Groups: old";
+    private static final String REPAIRED = "Groups: repaired";
     private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";
     private static final String CHANGE = "@@ -";
@@ -103,6 +104,9 @@ record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, S
     private static long firstSeed(List<String> lines) {
         if (lines.contains(OF_A_PROGRAM)) {
             return ProgramRun.FIRST_SEED;
+        }
+        if (lines.contains(REPAIRED)) {
+            return RepairRun.ALONE_SEED;
         }
         if (lines.contains(OLD)) {
             return LongRun.FIRST_SEED;
