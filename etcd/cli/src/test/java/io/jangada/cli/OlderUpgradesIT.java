@@ -97,7 +97,7 @@ class OlderUpgradesIT {
         Release first = Release.withVersion(1);
         Release second = Release.withVersion(2);
         Release third = Release.withVersion(3);
-        Release last = Release.last();
+        List<Release> later = Release.all().stream().filter(one -> one.version() > 3).toList();
         MixedCluster.run(folder, first, THREE, FLAGS, cluster -> {
             var requests = new LargeRequests(cluster);
             MemberProcess wiped = cluster.members().getFirst();
@@ -114,11 +114,13 @@ class OlderUpgradesIT {
             replaceDisk(cluster, wiped);
             assertAppliesBy(third, cluster, requests);
 
-            upgrade(cluster, cluster.members().subList(1, 3), last);
-            cluster.awaitVersion(third, last);
-            assertAppliesBy(last, cluster, requests);
-            replaceDisk(cluster, wiped);
-            assertAppliesBy(last, cluster, requests);
+            for (Release next : later) {
+                upgrade(cluster, cluster.members().subList(1, 3), next);
+                cluster.awaitVersion(third, next);
+                assertAppliesBy(next, cluster, requests);
+                replaceDisk(cluster, wiped);
+                assertAppliesBy(next, cluster, requests);
+            }
         });
     }
 

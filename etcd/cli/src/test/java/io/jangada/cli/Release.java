@@ -26,7 +26,7 @@ record Release(String name, int version, Path launcher) {
     private static final int NAME_LENGTH = 8;
 
     /** A line of the list. */
-    private record Listed(String commit, int version) {
+    private record Listed(String commit, int version, String name) {
         Release build() throws IOException, InterruptedException {
             var cache = new ReleaseCache(ROOT, System.getProperty("jangada.releases", ""),
                     Map.of());
@@ -55,11 +55,16 @@ record Release(String name, int version, Path launcher) {
         return releases;
     }
 
+    /** The names of all releases, such as 0.1.0, oldest first. */
+    static List<String> names() throws IOException {
+        return listed().stream().map(Listed::name).toList();
+    }
+
     private static List<Listed> listed() throws IOException {
         return Files.readAllLines(ROOT.resolve("config/releases.txt")).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> line.split(" ", 3))
-                .map(words -> new Listed(words[0], Integer.parseInt(words[1]))).toList();
+                .map(words -> new Listed(words[0], Integer.parseInt(words[1]), words[2])).toList();
     }
 
     @Override

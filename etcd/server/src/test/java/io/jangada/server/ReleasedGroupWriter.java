@@ -80,7 +80,7 @@ final class ReleasedGroupWriter {
     }
 
     /** Returns the session's ID and the number of its last call. */
-    private static String callInNewSession(RaftNode<SessionAnswer<String>> node, String letters)
+    static String callInNewSession(RaftNode<SessionAnswer<String>> node, String letters)
             throws ReflectiveOperationException {
         SessionOpening<String> opening = Session.open(node).join();
         if (!(opening instanceof SessionOpening.Opened<String> opened)) {
