@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import static io.jangada.cli.Release.THIS_BUILD;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,9 +43,34 @@ class GroupsUpgradeIT {
         }
     }
 
+    /** Each host leads a third of the groups. So if the peers of host 2 differ, leaders of both releases repair it. */
     @Test
     void mixedHostsServeBalanceRepairAndSleep() throws Exception {
-        upgradeAndGoBack(Release.last());
+        Release earlier = Release.last();
+        startAll(earlier);
+
+        // Old and new leaders repair a new host, which then rolls back.
+        restart(1, THIS_BUILD);
+        replaceDisk(2, THIS_BUILD);
+        restart(2, earlier);
+        restart(3, THIS_BUILD);
+
+        // New hosts repair a new one, which then rolls back.
+        restart(2, THIS_BUILD);
+        replaceDisk(2, THIS_BUILD);
+        restart(2, earlier);
+        restart(1, earlier);
+
+        // Old and new leaders repair an old host.
+        replaceDisk(2, earlier);
+        restart(3, earlier);
+    }
+
+    /** That release asks its peers which groups a lost disk had. */
+    @Test
+    @Tag("older-upgrades")
+    void hostsMixWithTheFirstReleaseOfVersionFour() throws Exception {
+        upgradeAndGoBack(Release.withVersion(4));
     }
 
     /** That release does not know the limits of sessions in the log and in the table (ADR 28). */
@@ -55,27 +81,39 @@ class GroupsUpgradeIT {
     }
 
     private void upgradeAndGoBack(Release earlier) throws Exception {
+        startAll(earlier);
+        for (Release next : List.of(THIS_BUILD, earlier)) {
+            restart(1, next);
+            replaceDisk(2, next);
+            restart(3, next);
+        }
+    }
+
+    private void startAll(Release earlier) throws Exception {
         FreePorts.reserve(HOST_COUNT).forEach(port -> addresses.add("127.0.0.1:" + port));
         for (int id = 1; id <= HOST_COUNT; id++) {
             start(id, earlier);
         }
         writeAndSleep();
+    }
 
-        for (Release next : List.of(Release.THIS_BUILD, earlier)) {
-            for (int id = 1; id <= HOST_COUNT; id++) {
-                Process old = requireNonNull(hosts.remove(id));
-                if (id == 2) { // It dies in its sleep, and loses its disk. Hosts of both kinds repair it.
-                    old.destroyForcibly().waitFor();
-                    Files.move(folder.resolve("host2"), folder.resolve("lost before " + next));
-                } else {
-                    old.getOutputStream().close();
-                    assertThat(old.waitFor()).isZero();
-                }
-                write();
-                start(id, next);
-                writeAndSleep();
-            }
-        }
+    /** The host keeps its directory. Meanwhile, each write needs both other hosts. */
+    private void restart(int id, Release release) throws Exception {
+        Process old = requireNonNull(hosts.remove(id));
+        old.getOutputStream().close();
+        assertThat(old.waitFor()).isZero();
+        write();
+        start(id, release);
+        writeAndSleep();
+    }
+
+    /** The host dies in its sleep, and starts with an empty directory. */
+    private void replaceDisk(int id, Release release) throws Exception {
+        requireNonNull(hosts.remove(id)).destroyForcibly().waitFor();
+        Files.move(folder.resolve("host" + id), folder.resolve("lost after word" + wordCount));
+        write();
+        start(id, release);
+        writeAndSleep();
     }
 
     private void start(int id, Release release) throws Exception {

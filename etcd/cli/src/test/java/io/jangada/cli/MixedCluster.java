@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.HashKVRequest;
 import io.jangada.api.etcd.HashKVResponse;
+import io.jangada.api.etcd.MoveLeaderRequest;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.rocksdb.RocksBackend;
@@ -240,6 +241,22 @@ final class MixedCluster {
         await("acknowledged writes", () -> load.acknowledgedCount() >= target);
     }
 
+    /** Transfers the leadership to {@code target}, and waits until the cluster takes writes. */
+    void lead(MemberProcess target) {
+        print("transfer the leadership to " + name(target));
+        var request = MoveLeaderRequest.newBuilder().setTargetID(target.id()).build();
+        await(name(target) + " to lead", () -> {
+            try {
+                running.keySet().stream().filter(MemberProcess::leads).findFirst()
+                        .ifPresent(leader -> leader.maintenance().moveLeader(request));
+            } catch (StatusRuntimeException failed) { // An election may have come first.
+                print("the transfer failed: " + failed.getMessage());
+            }
+            return target.leads();
+        });
+        awaitWrites();
+    }
+
     /** Waits until the cluster has gone from the version of {@code from} to the version of {@code to}, if they differ. */
     void awaitVersion(Release from, Release to) {
         if (to.version() > from.version()) {
@@ -298,6 +315,11 @@ final class MixedCluster {
     private static void assertRestartedOnlyForSnapshots(MemberProcess member) {
         assertThat(lineCount(member, STARTS_AGAIN)).as("restarts of %s by itself", name(member))
                 .isLessThanOrEqualTo(lineCount(member, NEEDS_SNAPSHOT));
+    }
+
+    /** How often {@code member} has completed a repair. */
+    static long repairCount(MemberProcess member) {
+        return lineCount(member, VOTES_AGAIN);
     }
 
     private static long lineCount(MemberProcess member, String text) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A rolling upgrade from the real program of a release, and the way back. The cluster is under load, and has users, leases and
- * watchers. {@link MixedCluster#run} ends the test with the checks of hashes and acknowledged writes.
+ * watchers, or loses disks. {@link MixedCluster#run} ends the test with the checks of hashes and acknowledged writes.
  */
 @Tag("thorough")
 class UpgradeIT {
@@ -35,6 +35,73 @@ class UpgradeIT {
     void usersLeasesAndWatchersOutlastAnUpgradeFromVersionThree(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
         upgradeAndGoBack(folder, Release.withVersion(3));
+    }
+
+    /** During each repair, both peers run the same release. So the test knows the leader's release. */
+    @Test
+    void eachReleaseRepairsTheOtherAndARollbackKeepsTheRepair(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+        Release earlier = Release.last();
+        MixedCluster.run(folder, earlier, List.of(DEFAULT, DEFAULT, DEFAULT), FLAGS, cluster -> {
+            MemberProcess repaired = cluster.members().get(0);
+            MemberProcess second = cluster.members().get(1);
+            MemberProcess third = cluster.members().get(2);
+
+            cluster.print("an old leader repairs a new member, which then rolls back");
+            replaceDisk(cluster, repaired, THIS_BUILD);
+            restartWhileOthersElect(cluster, second, THIS_BUILD);
+            restartWithoutRepair(cluster, repaired, earlier);
+            restartWhileOthersElect(cluster, third, THIS_BUILD);
+
+            cluster.print("a new leader repairs an old member");
+            replaceDisk(cluster, repaired, earlier);
+            restartWhileOthersElect(cluster, third, THIS_BUILD);
+            restartWithoutRepair(cluster, repaired, THIS_BUILD);
+            cluster.awaitVersion(earlier, THIS_BUILD);
+            if (THIS_BUILD.version() > earlier.version()) {
+                return; // The way back has ended.
+            }
+
+            cluster.print("new members repair a new one, which then rolls back");
+            replaceDisk(cluster, repaired, THIS_BUILD);
+            restartWithoutRepair(cluster, repaired, earlier);
+            restartWhileOthersElect(cluster, third, THIS_BUILD);
+
+            cluster.print("that member loses another disk before its next upgrade");
+            replaceDisk(cluster, repaired, earlier);
+            restartWithoutRepair(cluster, repaired, THIS_BUILD);
+            restartWhileOthersElect(cluster, third, THIS_BUILD);
+        });
+    }
+
+    private static void replaceDisk(MixedCluster cluster, MemberProcess member, Release release)
+            throws IOException, InterruptedException {
+        cluster.kill(member);
+        cluster.wipe(member);
+        cluster.start(member, release);
+        cluster.ledger().assertKeptBy(member);
+    }
+
+    /* Another repair would hide that the release cannot use the directory. */
+    private static void restartWithoutRepair(MixedCluster cluster, MemberProcess member,
+            Release release) throws IOException, InterruptedException {
+        cluster.stop(member);
+        long repairCount = MixedCluster.repairCount(member);
+        cluster.start(member, release);
+        cluster.ledger().assertKeptBy(member);
+        assertThat(MixedCluster.repairCount(member)).as("repairs after a start with %s", release)
+                .isEqualTo(repairCount);
+    }
+
+    /* While one member is down, each of the other two needs its peer's vote and acknowledgements. */
+    private static void restartWhileOthersElect(MixedCluster cluster, MemberProcess member,
+            Release release) throws IOException, InterruptedException {
+        cluster.stop(member);
+        List<MemberProcess> others = cluster.members().stream().filter(MemberProcess::isAlive)
+                .toList();
+        cluster.lead(others.getLast()); // It may lead already.
+        others.forEach(cluster::lead);
+        cluster.start(member, release);
     }
 
     private static void upgradeAndGoBack(Path folder, Release earlier) throws Exception {
