@@ -91,9 +91,9 @@ class IntroductionsTest {
                 .encode();
     }
 
-    private static Bytes reply(Run known, boolean isAlive, long group) {
+    static Bytes reply(Run known, boolean isAlive, long group) {
         return new RecoveryAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
-                Set.of(), Map.of()).encode();
+                Set.of(), Map.of(), Map.of()).encode();
     }
 
     private RecoveryAnswer ask(Run self, Run follows) {
@@ -147,7 +147,8 @@ class IntroductionsTest {
         run(Duration.ofSeconds(1));
         assertThat(cluster.node(1).status().votes()).isFalse();
 
-        two.sendNote(1, answer.concat(Bytes.utf8("a field of a later version")));
+        Bytes noBindings = Bytes.wrap(new byte[Integer.BYTES]);
+        two.sendNote(1, answer.concat(noBindings).concat(Bytes.utf8("a field of a later version")));
         run(Duration.ofSeconds(1));
         assertThat(cluster.node(1).status().votes()).isTrue();
     }
@@ -338,7 +339,7 @@ class IntroductionsTest {
         run(Duration.ofMillis(50));
 
         assertThat(listener.messages)
-                .contains(new RecoveryAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of()));
+                .contains(new RecoveryAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of(), Map.of()));
     }
 
     @Test

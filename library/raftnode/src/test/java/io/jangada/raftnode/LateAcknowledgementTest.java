@@ -9,6 +9,7 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -73,6 +74,7 @@ class LateAcknowledgementTest {
         });
         cluster.start(1, GroupStart.NEW);
         two.start(new IntroductionsTest.Listener());
+        two.sendNote(1, IntroductionsTest.reply(Run.NONE, false, GROUP));
         three.start(new IntroductionsTest.Listener());
         cluster.loops.runFor(Duration.ofMillis(100));
         List<Entry> afterCrashes = new ArrayList<>();

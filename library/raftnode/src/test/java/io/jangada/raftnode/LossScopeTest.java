@@ -326,8 +326,14 @@ class LossScopeTest {
     @Test
     void splitThatTheRepairReplaysProvesNothing() throws IOException {
         hosts.pause();
-        hosts.wipe(1);
+        MemoryDisk copy = hosts.cluster.disk(1).afterCrash(); // An empty disk would get a snapshot.
+        restart(1);
+        hosts.write(1, 1, "split");
+        hosts.crash(1);
+        hosts.cluster.disks.put(1L, copy);
+        hosts.open(1);
         hosts.start(1, Hosts.config(1, GroupStart.NEW, 1, 2, 3));
+        hosts.awaitLines(1, 1, "a");
         splitAtNextCommand(1, 1);
         hosts.awaitVote(1, 1);
 

@@ -335,7 +335,7 @@ class RejoinTest {
     }
 
     @Test
-    void wipedMemberThatBeganAloneAbstainsWhileAPeerKnowsItsEarlierRun() throws IOException {
+    void wipedMemberThatBeganAloneAbstainsUntilAnOperatorRecoversIt() throws IOException {
         Cluster cluster = grown(2, true);
         cluster.crash(1);
         List<Long> removed = removals(cluster);
@@ -347,6 +347,13 @@ class RejoinTest {
         cluster.crash(2);
         cluster.crash(1);
         cluster.start(1, GroupStart.NEW);
+        cluster.loops.runFor(WHILE);
+        assertThat(cluster.leader()).as("the proof is durable").isZero();
+
+        RecoveryPlan plan = cluster.result(cluster.node(1).planRecovery());
+        cluster.result(cluster.running(1).host().stop(1));
+        cluster.running(1).host().recover(plan);
+        cluster.running.put(1L, cluster.startGroup(1, 1, GroupStart.NEW));
         assertThat(cluster.awaitLeader()).as("the other one is given up").isEqualTo(1);
     }
 

@@ -11,6 +11,7 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.WalVersionException;
@@ -100,6 +101,7 @@ class UpgradeTest {
         }));
         cluster.start(1, GroupStart.NEW);
         two.start(new IntroductionsTest.Listener());
+        two.sendNote(1, IntroductionsTest.reply(Run.NONE, false, GROUP));
         AtomicReference<Throwable> why = new AtomicReference<>();
         cluster.node(1).addObserver(new RaftObserver() {
             @Override

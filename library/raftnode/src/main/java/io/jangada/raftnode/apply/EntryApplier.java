@@ -325,7 +325,6 @@ public final class EntryApplier<R> implements AppliedIndex {
         /* If all members crash and forget that this change is committed, they need a quorum of the voters before it. One of those may
          * be gone by then, although the present voters have a quorum. */
         writer.forceCommits();
-        inbox.post(new GroupEvent.ChangeApplied(plain));
         group.observers().tell(one -> one.membershipChanged(result, Optional.of(plain)));
         drain();
     }

@@ -12,7 +12,6 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Stalls;
 import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.Recovery;
-import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
@@ -133,7 +132,7 @@ public final class Diagnosis implements GroupPart {
         recovery.fence().explainWait(raft.last()).ifPresentOrElse(
                 why -> problems.add(new Problem(GroupProblem.NO_STATE, why)),
                 () -> addMembership(status, problems));
-        if (recovery.votingRight().state() == VotingRight.State.LOST_DATA) {
+        if (recovery.isUnderRepair(status)) {
             problems.add(new Problem(GroupProblem.LOST_DATA,
                     status.leader() != 0 || Generations.isPastStart(raft.last())
                             ? "the member has lost data, and waits for a leader to repair it"

@@ -16,15 +16,18 @@ import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.Fence;
+import io.jangada.raftnode.recovery.FirstEntries;
 import io.jangada.raftnode.recovery.LossCheck;
 import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.Losses;
 import io.jangada.raftnode.recovery.MemberFile;
+import io.jangada.raftnode.recovery.OlderRepair;
 import io.jangada.raftnode.recovery.PagedReports;
 import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.recovery.Rejoin;
 import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
@@ -37,9 +40,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects recovery to the introductions. A member plays both parts: its {@link LossCheck} asks whether it has lost data, and its
@@ -57,12 +62,14 @@ public final class PeerRecovery {
     private final LossCheck check;
     private final PagedReports pages;
     private final Run run;
+    private final Executor fileWork;
     private final AtomicInteger startCount = new AtomicInteger();
     /** By peer, the last report that {@link #trackChange} has seen. */
     private final Map<Long, Report> tracked = new TreeMap<>();
 
     public PeerRecovery(Peers peers, Groups<Recovery> groups, MemberFile file, PromiseLedger ledger,
-            LossScope scope, Clock clock) {
+            LossScope scope, Clock clock, Executor fileWork) {
+        this.fileWork = fileWork;
         this.peers = peers;
         this.groups = groups;
         this.ledger = ledger;
@@ -76,15 +83,17 @@ public final class PeerRecovery {
     /** Makes the recovery of a group that starts. For the thread that starts it. {@code core} must be thread-safe. */
     public Recovery newGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnce,
             Consumer<GroupEffect> effects, GroupStorage storage, VotingRight.Start start,
-            Acknowledgements acknowledgements, Supplier<BasicStatus> core) {
+            Bindings bindings, Supplier<BasicStatus> core) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
-                (level, event, id) -> group.level(level, event), losses, check::knowsMissingRun,
+                (level, event, id) -> group.level(level, event), losses, bindings, check::knowsMissingRun,
                 scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
                         && Generations.isEmptyStart(core.get().last()));
-        return new Recovery(group, inbox, atOnce, fence, storage, right, acknowledgements,
-                new Rejoin(group, effects));
+        return new Recovery(group, inbox, atOnce, fence, storage, right,
+                new Acknowledgements(bindings, ledger::lacksBindings),
+                new Rejoin(group, effects, bindings, new OlderRepair(group, effects, bindings, ledger)),
+                bindings, new FirstEntries(group, inbox, right), fileWork, effects);
     }
 
     /** Counts a start of a group. Any thread. */
@@ -138,7 +147,8 @@ public final class PeerRecovery {
     boolean trackChange(long peer, Report report) {
         Report before = tracked.put(peer, report);
         return before == null || !before.follows().equals(report.follows())
-                || !before.asks().equals(report.asks()) || !before.losses().equals(report.losses());
+                || !before.asks().equals(report.asks()) || !before.losses().equals(report.losses())
+                || before.isProvisional() != report.isProvisional();
     }
 
     /** See {@link PromiseLedger#remember}. The network's thread. */
@@ -192,27 +202,36 @@ public final class PeerRecovery {
     }
 
     /**
-     * Whether the core of {@code group} may see {@code message}. A member {@linkplain VotingRight#isOnItsOwn on its own} ignores leaders and
-     * candidates, and some {@link Acknowledgements} do not count. The network's threads call this for each Raft message.
+     * Returns {@code message} as the core of {@code group} must get it; null to drop it. A member
+     * {@linkplain VotingRight#isOnItsOwn on its own} ignores leaders and candidates, and some {@link Acknowledgements} do not count. The
+     * network's threads call this for each Raft message.
      */
-    public boolean admits(Recovery group, Message message) {
+    public @Nullable Message admit(Recovery group, Message message) {
+        long peer = message.from();
         boolean isFromLeader = message instanceof Message.Heartbeat
                 || message instanceof Message.AppendRequest;
         if ((isFromLeader || message instanceof Message.VoteRequest)
                 && group.votingRight().isOnItsOwn()) {
             if (isFromLeader) {
-                Introduction last = peers.introduction(message.from());
+                Introduction last = peers.introduction(peer);
                 group.inbox().post(new GroupEvent.RivalHeard(
-                        new Member(message.from(), last == null ? List.of() : last.addresses())));
+                        new Member(peer, last == null ? List.of() : last.addresses()),
+                        check.knewLostRun(peer)));
             }
-            return false;
+            return null;
         }
         /* The answers so far may all be from former members. This peer may be the only one that knows of a loss. */
         if ((message instanceof Message.VoteRequest || message instanceof Message.VoteResponse)
-                && !group.votingRight().hasAnswerOf(message.from())) {
-            return false;
+                && (!group.votingRight().hasAnswerOf(peer) || ledger.isRefused(peer))) {
+            return null;
         }
-        return group.acknowledgements().counts(message,
-                ledger.lastReport(message.from(), group.id()), group.status().confState());
+        if (isFromLeader || group.acknowledgements().counts(message,
+                ledger.lastReport(peer, group.id()), group.status().membership())) {
+            return message;
+        }
+        // A refusal still tells the candidate what is committed, such as the repair that it has missed.
+        return message instanceof Message.VoteResponse vote
+                ? new Message.VoteResponse(peer, vote.to(), vote.term(), false, vote.committed())
+                : null;
     }
 }

@@ -18,6 +18,7 @@ import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
+import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.raftnode.storage.WalWriter;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotWriter;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
         StoredMembers members, LongFunction<SessionUse> sessionUse, PromiseLedger ledger,
-        LossScope lossScope, ValidGenerations generations, BooleanSupplier closing) {
+        LossScope lossScope, BindingsFile bindings, ValidGenerations generations, BooleanSupplier closing) {
 
     StoredGroup stored(long group) {
         return writer.stored(group);
@@ -117,6 +118,7 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
         remains().delete(group);
         sessionUse.apply(group).delete();
         members.destroyed(group);
+        bindings.delete(group);
         ledger.forget(group);
         replaceLog(group, Tombstone.DESTROYED, last);
     }

@@ -220,7 +220,6 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.AttemptEnded attempt -> parts.ownSession.attemptEnded(attempt);
             case GroupEvent.Skipped(long index) -> parts.proposals.lost().unseenTo(index);
             case GroupEvent.ChangeCommitted committed -> putIntoForce(committed);
-            case GroupEvent.ChangeApplied(ConfChange plain) -> parts.recovery.afterChange(plain);
             case GroupEvent.ChangeEnded() -> parts.membership.advance();
             case GroupEvent.Restored done -> restored(done);
             case GroupEvent.ApplyChecked check ->
@@ -288,7 +287,8 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
                 }
             }
             case GroupEvent.RemovedBy(long peer) -> parts.group.removedBy(peer);
-            case GroupEvent.RivalHeard(Member leader) -> parts.recovery.rivalHeard(leader);
+            case GroupEvent.RivalHeard(Member leader, boolean knewLostRun) ->
+                parts.recovery.rivalHeard(leader, knewLostRun);
             case GroupEvent.RecoveryAdvanced(boolean votes) -> parts.group.recoveryAdvanced(votes);
             case GroupEvent.LossReported(long peer, GroupReport report) ->
                 parts.recovery.maybeRepair(peer, report);
@@ -307,7 +307,8 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             }
             case GroupEvent.CompactionDue() ->
                 parts.log.compaction().compact(parts.snapshots.madeIndex());
-            case GroupEvent.RejoinDue due -> parts.recovery.rejoin().maybeRejoin(due);
+            case GroupEvent.BindingsDue() -> parts.recovery.saveBindings();
+            case GroupEvent.BindingsSaved attempt -> parts.recovery.bindingsSaved(attempt);
             case GroupEvent.StaleReadsDue() -> parts.reads.queued().expire();
             case GroupEvent.TrimDue() -> {
                 if (parts.log.maybeTrim()) {
@@ -322,7 +323,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
 
     private void start() {
         parts.group.observers().add(host.instruments.observer(parts.group.id()));
-        parts.recovery.votingRight().checkAnswers();
+        parts.recovery.votingRight().advance();
         host.groupBegins();
         parts.loop.start();
         parts.node.start();
@@ -383,6 +384,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         }
         Snapshot snapshot = parts.log.restoring();
         membershipChanged(snapshot.index(), snapshot.confState(), snapshot.data(), false);
+        parts.recovery.votingRight().advance();
         parts.snapshots.restored();
         parts.log.restored();
     }
@@ -391,12 +393,12 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
     private void putIntoForce(GroupEvent.ChangeCommitted committed) {
         long index = committed.id().index();
         ConfChange plain = ConfChangeEntries.plain(committed.change());
-        parts.recovery.beforeChange(plain);
+        parts.recovery.bindings().apply(committed.id(), plain);
         var unusedEnd = parts.node.applyConfChange(committed.change())
                 .whenComplete((next, failure) -> {
                     if (failure == null) {
                         membershipChanged(index, next, plain.context(), parts.peers.isNews(index));
-                        parts.recovery.votingRight().checkAnswers();
+                        parts.recovery.changed(committed.id(), plain);
                         parts.applier.inForce(committed, next);
                     } else {
                         parts.loop.fail(failure);

@@ -7,9 +7,11 @@ import io.jangada.raft.DropReason;
 import io.jangada.raft.confchange.ConfChangeCodec;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.GroupEvent;
 import java.io.IOException;
 import java.util.Optional;
@@ -45,8 +47,31 @@ public record MessageGate(RunningNode<?> node) {
                         .orElse(true);
             }
         }
+        if (message instanceof Message.AppendRequest append && isWholeLog(append.previous())) {
+            Message admitted = node.recovery.firstEntries().admit(append);
+            return admitted == null || post(admitted);
+        }
+        if (message instanceof Message.Heartbeat beat) {
+            return post(withProvenCommit(beat));
+        }
         // Snapshots arrive with their file, through a sink. Without the file, they are useless.
         return !(message instanceof Message.InstallSnapshot) && post(message);
+    }
+
+    /** Whether the log has no entries, and begins after {@code id}. */
+    private boolean isWholeLog(EntryId id) {
+        return !Generations.isPastStart(id) && id.index() > 0
+                && id.equals(node.node.status().last());
+    }
+
+    /*
+     * The leader derives a heartbeat's commit index from acknowledgements, which another process of this member may have sent. Only a log
+     * that ends in the leader's term is surely a prefix of the leader's. Any other log learns the index from an append.
+     */
+    private Message withProvenCommit(Message.Heartbeat beat) {
+        return node.node.status().last().term() == beat.term()
+                ? beat
+                : new Message.Heartbeat(beat.from(), beat.to(), beat.term(), 0, beat.readPosition());
     }
 
     private boolean post(Message message) {
@@ -76,6 +101,9 @@ public record MessageGate(RunningNode<?> node) {
             return Optional.empty();
         }
         node.timeline.received(header);
+        if (isWholeLog(header.snapshot().id())) {
+            node.recovery.firstEntries().offered(header.snapshot());
+        }
         if (header.snapshot().index() <= node.applier.index()) {
             // The core answers with the end of its log. Without that, the leader would send the
             // snapshot again.

@@ -42,6 +42,7 @@ import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.SnapshotSlots;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
 import io.jangada.raftnode.storage.FairScheduler;
@@ -114,6 +115,7 @@ public final class OpenHost {
     final Heartbeats heartbeats;
     final UnknownGroups unknownGroups;
     final MemberFile memberFile;
+    final BindingsFile bindings;
     final PromiseLedger ledger;
     final LossScope lossScope;
     final PeerRecovery recovery;
@@ -143,6 +145,7 @@ public final class OpenHost {
         memberFile = new MemberFile(record, from.identity(), from.random().nextLong(), walLoop,
                 nodeLoop, this::fail);
         Run run = memberFile.saved().run();
+        bindings = new BindingsFile(from.disk(), from.walDirectory(), from.identity());
 
         clock = from.loops().clock();
         suspendableClock = new GroupClock(clock);
@@ -177,7 +180,7 @@ public final class OpenHost {
         ledger = new PromiseLedger(peers, memberFile, voting, from.disk(), fileWork, clock);
         lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
                 walLoop, writer::stored, storedMembers::votesAlone);
-        recovery = new PeerRecovery(peers, voting, memberFile, ledger, lossScope, clock);
+        recovery = new PeerRecovery(peers, voting, memberFile, ledger, lossScope, clock, fileWork);
         introductions = new Introductions(peers, voting, recovery,
                 new PeerRemovals(peers, voting, formerGroups, ledger, heartbeats,
                         groups.view(RunningNode::reads), nodeLoop),
@@ -187,7 +190,7 @@ public final class OpenHost {
                 nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         var data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
-                from::sessionUse, ledger, lossScope, generations, closing::get);
+                from::sessionUse, ledger, lossScope, bindings, generations, closing::get);
         lifeCycle = new LifeCycle(this, data, wal.isNew() && run.number() > 1);
         failedGroups = new FailedGroups(this, data, lifeCycle);
     }

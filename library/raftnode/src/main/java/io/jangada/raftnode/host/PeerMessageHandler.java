@@ -47,7 +47,8 @@ final class PeerMessageHandler implements NetworkListener {
             recoveries.tell(Set.of(group), notice -> host.peers.send(sent.from(), notice));
             return false;
         }
-        return !host.recovery.admits(node.recovery(), message) || node.gate().receive(message);
+        Message admitted = host.recovery.admit(node.recovery(), message);
+        return admitted == null || node.gate().receive(admitted);
     }
 
     @Override

@@ -37,7 +37,6 @@ import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.proposals.SessionProposals;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.Reads;
-import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.Fence;
 import io.jangada.raftnode.recovery.FounderCheck;
 import io.jangada.raftnode.recovery.Recovery;
@@ -48,6 +47,7 @@ import io.jangada.raftnode.snapshots.FileSets;
 import io.jangada.raftnode.snapshots.Saves;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Agreement;
+import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
@@ -136,12 +136,14 @@ public final class RunningNode<R> {
         FileSets sets = host.snapshots.setsFor(id, guarded, saves, random);
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
+        Bindings bindings = new Bindings(id, host.bindings);
         var recovered = new GroupRecovery(config, guarded, host.snapshots.store(), marks,
                 memberId, host.writer, host.memberFile::add, host.storedMembers::hadOthers,
-                host.bursts).recover(storage,
+                host.bursts, bindings).recover(storage,
                         sets == null ? GroupRecovery.FileRestore.NONE : sets::recover, agreement);
         AppliedState applied = recovered.applied();
-        EntryId end = new EntryId(storage.durable().term(), storage.lastIndex());
+        EntryId end = new EntryId(storage.durable().term(),
+                recovered.lacksState() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
         if (FirstTerm.mayGoBack(storage.initialState().hardState()) && end.index() == 0) {
             storage.setHardState(HardState.EMPTY); // The disk keeps its term until a peer has told another one.
         }
@@ -152,9 +154,9 @@ public final class RunningNode<R> {
         timeline = new Timeline(host.settings.tracing(), memberId, host.clock);
         core = new RawNode(CoreConfig.of(config, memberId, recovered, random.nextLong(),
                 timeline.tracer(engine)));
-        Acknowledgements acknowledgements = new Acknowledgements();
         var health = new PeerHealth(id, host.peers, host.heartbeats,
-                peer -> acknowledgements.isIntact(peer, host.ledger.lastReport(peer, id)));
+                peer -> recovery().acknowledgements().isIntact(peer,
+                        host.ledger.lastReport(peer, id), group().status().membership()));
         group = new Group(config, memberId, engine, applied, health, host.settings.standIn(machine),
                 host.clock, host.bursts, effects);
         loop = new GroupLoop(group, host.nodeLoop, host.ticks, engine);
@@ -168,15 +170,15 @@ public final class RunningNode<R> {
         applier = new EntryApplier<>(group, loop, guarded, applyLoop, applied.index(), agreement,
                 host.writer, proposals, timeline);
         var start = new VotingRight.Start(config, memberId, end, recovered.lastChange(),
-                random.nextLong());
+                random.nextLong(), recovered.lacksState(), recovered.mayHaveLed(memberId));
         recovery = host.recovery.newGroup(group, loop, loop::handle, effects, storage, start,
-                acknowledgements, node::status);
+                bindings, node::status);
         reads = new Reads(group, loop, effects, applyLoop, storage, applier, host.suspendableClock,
                 random.nextLong());
         log = new GroupLog(group, loop, effects, storage, host.writer, applier, timeline,
-                () -> setup == null ? 0 : setup.configuredToIndex());
+                () -> setup == null ? 0 : setup.configuredToIndex(), host.memberFile::add);
         snapshots = new Snapshots(group, loop, effects, host.sharedSnapshots, sets, saves,
-                guarded.isPersistent(), applier, peers, agreement);
+                guarded.isPersistent(), applier, peers, agreement, bindings);
         membership = new MembershipCalls(group, loop, effects, host.peers, host.questions,
                 reads::readIndex);
         leadership = new Leadership(group, loop, effects, sleep);
@@ -273,7 +275,8 @@ public final class RunningNode<R> {
         return new RaftStatus(group.memberId(), own.isStopped() ? own.leader() : soft.leader(),
                 basic.hardState().term(), own.isStopped() ? own.role() : soft.role(),
                 basic.hardState().commit(), applier.index(), basic.last(), own.firstIndex(),
-                own.confState(), proposals.count(), reads.count(), own.votes(), group.isStopped());
+                own.confState(), proposals.count(), reads.count(), 
+                own.votes() && !recovery.isUnderRepair(own), group.isStopped());
     }
 
     /** The group's internal state, even if it has stopped. */

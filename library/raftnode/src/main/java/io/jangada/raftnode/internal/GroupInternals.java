@@ -13,7 +13,6 @@ import io.jangada.raftnode.host.OpenHost;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Laziness;
 import io.jangada.raftnode.status.internal.Declaration;
@@ -186,7 +185,7 @@ public final class GroupInternals {
 
     /** Whether this member has lost data, and waits for its repair. */
     public boolean hasLostData() {
-        return node.recovery().votingRight().state() == VotingRight.State.LOST_DATA;
+        return node.recovery().isUnderRepair(node.group().status()) && !isLeftBehind();
     }
 
     /** Whether {@code peer} has told this run what it knows of this member's promises. Call it on the node loop. */
@@ -196,7 +195,7 @@ public final class GroupInternals {
 
     /** Whether this member began the group anew and alone, although the group has other members. */
     public boolean isLeftBehind() {
-        return node.recovery().votingRight().state() == VotingRight.State.LEFT_BEHIND;
+        return node.recovery().votingRight().isLeftBehind();
     }
 
     /** Whether too many voters have lost data for an election. */

@@ -20,7 +20,10 @@ import io.jangada.raftnode.log.GroupRecovery;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.log.TailEnd;
 import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.raftnode.state.Bindings;
+import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -127,6 +130,10 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
 
             decision.record();
             forgetLosses();
+            var bindings = new Bindings(group, new BindingsFile(disk, walDirectory, identity));
+            bindings.clear(new EntryId(term, last.index()),
+                    AppliedMembership.ids(end.state().confState()));
+            bindings.save();
             if (snapshots.newest(group).filter(file -> file.id().index() > last.index())
                     .isPresent()) { // The old leader sent it, and this member never installed it.
                 snapshots.deleteBefore(group, Long.MAX_VALUE);

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,7 @@ public final class GroupLog implements GroupPart, WalClient {
     private final Compaction compaction;
     private final PageReader pages;
     private final ReplayGuard replays;
+    private final LongConsumer lost;
     private ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
     /** The append whose snapshot the state machine is restoring. */
     private @Nullable StorageAppend restoring;
@@ -74,10 +76,14 @@ public final class GroupLog implements GroupPart, WalClient {
     /** The index up to which the state machine's state is durable. */
     private long durableStateIndex;
 
-    /** @param limitedToIndex see {@link ReplayGuard} */
+    /**
+     * @param limitedToIndex see {@link ReplayGuard}
+     * @param lost records that this member has lost data of a group, ahead of all later writes to the log
+     */
     public GroupLog(Group group, Inbox inbox, Consumer<GroupEffect> effects, GroupStorage storage,
             WalWriter writer, AppliedIndex applier, Timeline timeline,
-            LongSupplier limitedToIndex) {
+            LongSupplier limitedToIndex, LongConsumer lost) {
+        this.lost = lost;
         this.group = group;
         this.inbox = inbox;
         this.effects = effects;
@@ -188,16 +194,28 @@ public final class GroupLog implements GroupPart, WalClient {
         openCount++;
         HardState before = storage.initialState().hardState();
         if (openCount == 1 && !WalWriter.needsForce(append, before)) {
-            writer.submitCommit(this, append.hardState());
+            writer.submitCommit(this, forDisk(append).hardState());
             finish(append);
         } else {
-            writer.submit(this, append);
+            writer.submit(this, forDisk(append));
         }
+    }
+
+    /* The unused log keeps its commit index, since the state may come back. */
+    private StorageAppend forDisk(StorageAppend append) {
+        HardState next = append.hardState();
+        if (!keepsUnusedLog || next.isEmpty()) {
+            return append;
+        }
+        long commit = writer.stored(group.id()).hardState().commit();
+        return new StorageAppend(new HardState(next.term(), next.vote(), commit), List.of(),
+                Snapshot.EMPTY, append.responses(), append.done().orElse(null));
     }
 
     /* A leader sends its log, which has all committed entries (Raft thesis 3.6.1). */
     private void replaceUnusedLog() {
         keepsUnusedLog = false;
+        lost.accept(group.id());
         long index = storage.lastIndex();
         try {
             writer.reset(this, new SnapshotMark(new EntryId(storage.term(index), index),
@@ -300,8 +318,12 @@ public final class GroupLog implements GroupPart, WalClient {
             durableStateIndex = append.snapshot().index();
             moveFirstIndex();
         }
-        if (!append.hardState().isEmpty()) {
-            storage.setHardState(append.hardState());
+        HardState next = append.hardState();
+        if (!next.isEmpty()) {
+            boolean isOfUnusedLog = append.entries().isEmpty() && next.commit() > storage.lastIndex();
+            storage.setHardState(isOfUnusedLog
+                    ? new HardState(next.term(), next.vote(), storage.lastIndex())
+                    : next);
         }
         storage.append(append.entries());
         for (int i = 0; i < append.responses().size(); i++) {

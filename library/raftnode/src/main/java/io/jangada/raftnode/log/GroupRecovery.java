@@ -21,6 +21,7 @@ import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.state.Agreement;
+import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.storage.FairScheduler;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.storage.LogMemory;
@@ -81,8 +82,17 @@ public final class GroupRecovery {
      * @param applied the state that the state machine has
      * @param lastChange the index of the last change of membership that is committed and not
      *     applied; 0 if there is none
+     * @param lacksState whether the disk has an intact log that begins beyond the state; {@code storage} lacks that log
      */
-    public record Recovered(GroupStorage storage, AppliedState applied, long lastChange) {}
+    public record Recovered(GroupStorage storage, AppliedState applied, long lastChange,
+            boolean lacksState) {
+        /** Whether {@code member} may have written the log's last entries itself. A higher term clears its vote, and keeps them. */
+        public boolean mayHaveLed(long member) {
+            long vote = storage.initialState().hardState().vote();
+            return !lacksState
+                    && (vote == member || (vote == 0 && storage.lastIndex() >= storage.firstIndex()));
+        }
+    }
 
     /** Repeats a restore of files that a crash has interrupted. */
     public interface FileRestore {
@@ -95,7 +105,7 @@ public final class GroupRecovery {
     }
 
     private record Host(long memberId, WalWriter writer, LongConsumer lost, LongPredicate hadOthers,
-            LogLevels levels) {}
+            LogLevels levels, Bindings bindings) {}
 
     private static final long PAGE_BYTES = 1 << 20;
 
@@ -108,6 +118,7 @@ public final class GroupRecovery {
     private final @Nullable Host host;
     /** Whether {@link #mark} is that of a new group, and the log has not received it yet. */
     private boolean owesMark;
+    private boolean lacksState;
     private SnapshotMark mark = SnapshotMark.NONE;
     private HardState hardState = HardState.EMPTY;
     private long lastIndex;
@@ -117,12 +128,13 @@ public final class GroupRecovery {
      *
      * @param lost records that this member has lost data of a group
      * @param hadOthers whether a group had other members after its last change
+     * @param bindings gets the bindings of the committed entries
      */
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
             LogWriter marks, long memberId, WalWriter writer, LongConsumer lost,
-            LongPredicate hadOthers, LogLevels levels) {
+            LongPredicate hadOthers, LogLevels levels, Bindings bindings) {
         this(config, machine, snapshots, writer.stored(config.group()), marks,
-                new Host(memberId, writer, lost, hadOthers, levels));
+                new Host(memberId, writer, lost, hadOthers, levels, bindings));
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
@@ -180,7 +192,24 @@ public final class GroupRecovery {
                 && !requireNonNull(host).writer().maybeBegin(config.group(), mark, hardState)) {
             rewrite(false, mark);
         }
-        return new Recovered(storage, applied, lastChange(storage, applied));
+        return new Recovered(storage, applied, Math.max(lastChange(storage, applied), ownBinding()),
+                lacksState);
+    }
+
+    /* Before the entry that has bound this log, the member would take the place of its former log. A log without that entry is not the bound one. */
+    private long ownBinding() {
+        if (host == null) {
+            return 0;
+        }
+        Bindings bindings = host.bindings();
+        bindings.retainGeneration(hardState.term());
+        if (bindings.ownLogId() <= lastIndex) {
+            return bindings.ownLogId();
+        }
+        if (!lacksState) {
+            host.lost().accept(config.group());
+        }
+        return 0;
     }
 
     /** Begins the empty log of an initial member. */
@@ -294,7 +323,7 @@ public final class GroupRecovery {
      * group begins again on this member.
      *
      * <p>Entries beyond the state may be the last copy: every member may have started without its state. So they stay on the disk, until
-     * {@link GroupLog} gets a leader's.
+     * {@link GroupLog} gets a leader's. Only then has this member lost a promise.
      *
      * @param flaw the problem
      * @throws IOException if the group has no other member
@@ -307,8 +336,9 @@ public final class GroupRecovery {
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members repair this one");
-        host.lost().accept(config.group());
-        if (held.index() > lastIndex) {
+        lacksState = held.index() <= lastIndex;
+        if (!lacksState) {
+            host.lost().accept(config.group());
             rewrite(true, new SnapshotMark(held.last(), held.confState()));
         } else if (held.index() > 0) {
             moveTo(true, new SnapshotMark(held.last(), held.confState()));
@@ -375,6 +405,11 @@ public final class GroupRecovery {
             List<Entry> page = stored.read(storage.lastIndex() + 1, PAGE_BYTES);
             if (agreement != null) {
                 replay(page, applied.index(), agreement);
+            }
+            if (host != null) {
+                long commit = Math.max(hardState.commit(), applied.index());
+                page.stream().filter(entry -> entry.index() <= commit)
+                        .forEach(host.bindings()::replay);
             }
             storage.appendRecovered(page);
         }

@@ -9,6 +9,7 @@ import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.UnknownCause;
+import io.jangada.raftnode.state.CatchUpRounds;
 import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipStep.Verdict;
@@ -123,25 +124,20 @@ final class MembershipSteps {
         }
     }
 
-    /**
-     * Waits until a learner has caught up. It does so in rounds: in each, the learner receives the
-     * entries that the leader had when the round began. The learner has caught up once a round
-     * takes at most an election timeout (Raft thesis 4.2.1).
-     */
+    /** Waits until a learner has {@linkplain CatchUpRounds caught up}, and reports that it lacks no data. */
     static final class CaughtUp implements MembershipStep {
         private final long id;
-        private final long roundTicksMax;
+        private final CatchUpRounds rounds;
         private final String attempt;
         private final long patienceTicks;
         private long lastTick = -1;
-        private long roundTick;
-        private long roundIndex;
+        
 
         /** @param attempt the time and the place, in words */
         CaughtUp(long id, long roundTicksMax, long patienceTicks, String attempt) {
             this.attempt = attempt;
             this.id = id;
-            this.roundTicksMax = roundTicksMax;
+            rounds = new CatchUpRounds(id, roundTicksMax);
             this.patienceTicks = patienceTicks;
         }
 
@@ -156,25 +152,17 @@ final class MembershipSteps {
             }
             if (lastTick < 0) {
                 lastTick = view.nowTick() + patienceTicks;
-                beginRound(view);
             }
-            if (view.match(id) >= roundIndex && view.isActive(id)) {
-                if (view.nowTick() - roundTick <= roundTicksMax) {
-                    return NEXT;
-                }
-                beginRound(view);
+            if (rounds.advance(view) && view.isActive(id)) {
+                return NEXT;
             }
             return view.nowTick() < lastTick
                     ? WAIT
                     : refused(ChangeRefusal.NOT_CAUGHT_UP, view, "member "
-                            + Long.toHexString(id) + " has not reached index " + roundIndex
+                            + Long.toHexString(id) + " has not reached index " + rounds.roundIndex()
                             + " " + attempt + "; it stays a learner");
         }
 
-        private void beginRound(MembershipView view) {
-            roundTick = view.nowTick();
-            roundIndex = view.lastIndex();
-        }
     }
 
     /**

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +36,11 @@ import org.jspecify.annotations.Nullable;
  * the run that the peer has recorded   this member
  * the current run                      passes the answer to each group's VotingRight
  * an earlier run of this directory     reports that it follows that run; the peer then records the current run
- * an unknown run that is still alive   waits, and stops after 6 s: it is a second process with the same ID
+ * a run elsewhere that is still alive  waits, and stops after 6 s: it is a second process with the same ID
  * any other unknown run                records a loss in all groups, and then follows that run
  * </pre>
+ *
+ * <p>A promise that one group lacks proves that the whole disk is an older copy. That too is a loss in all groups.
  *
  * <p>Belongs to the node loop, unless a method says otherwise.
  */
@@ -55,6 +58,10 @@ public final class LossCheck {
     private final Clock clock;
     /** By peer, this member's run that the peer has recorded. */
     private final Map<Long, Run> known = new ConcurrentHashMap<>();
+    /** The peers that have recorded the current run. If one of them names an unknown run later, that run has taken this one's place. */
+    private final Set<Long> acceptedBy = new HashSet<>();
+    /** The peers that have named a run of another directory. */
+    private final Set<Long> witnesses = ConcurrentHashMap.newKeySet();
     /** By peer, when it first said that an unknown run of this member is alive. */
     private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
     /** The groups that only wait for the voters beyond a majority. */
@@ -134,6 +141,7 @@ public final class LossCheck {
         MemberRecord record = file.saved();
         Set<Long> asks = new TreeSet<>();
         Map<Long, Report.Loss> losses = new TreeMap<>();
+        Map<Long, Long> logIds = new TreeMap<>();
         for (Recovery group : groups.stream().toList()) {
             Report.Loss loss = loss(group, record);
             if (loss != null) {
@@ -142,34 +150,48 @@ public final class LossCheck {
             if (asks(group.votingRight(), peer, loss)) {
                 asks.add(group.id());
             }
+            long logId = group.votingRight().logId();
+            if (logId != 0 && !ledger.lacksBindings(peer)) {
+                logIds.put(group.id(), logId);
+            }
         }
-        return report(peer, record, GroupSet.of(asks), durable, losses);
+        return report(peer, record, GroupSet.of(asks), durable, losses, logIds);
     }
 
     /** The report that names only the runs, and leaves the groups to pages. Any thread. */
     public Report pagedReport(long peer) {
-        return report(peer, file.saved(), GroupSet.ANY, Map.of(), Map.of());
+        return report(peer, file.saved(), GroupSet.ANY, Map.of(), Map.of(), Map.of());
     }
 
     private Report report(long peer, MemberRecord record, GroupSet asks, Map<Long, EntryId> logs,
-            Map<Long, Report.Loss> losses) {
+            Map<Long, Report.Loss> losses, Map<Long, Long> logIds) {
         Run follows = known.getOrDefault(peer, Run.NONE);
         return new Report(record.run(), record.remembers(follows) ? follows : Run.NONE,
-                record.peers.getOrDefault(peer, Run.NONE), asks, logs, losses);
+                record.peers.getOrDefault(peer, Run.NONE), asks, logs, losses, logIds,
+                record.ranElsewhere(follows) && waitsForFirstRepair());
+    }
+
+    /* An only voter promises nothing to its peers. */
+    private boolean waitsForFirstRepair() {
+        return (groups.isEmpty() || !file.saved().losses.isEmpty())
+                && groups.stream().map(Recovery::votingRight)
+                        .allMatch(right -> right.state() == State.LOST_DATA || right.isAlone());
     }
 
     /** The current report about {@code group}, for a page to {@code peer}. */
     GroupReport report(long peer, Recovery group) {
         Report.Loss loss = loss(group, file.saved());
         return new GroupReport(group.storage().durable(), asks(group.votingRight(), peer, loss),
-                loss);
+                loss, group.votingRight().logId());
     }
 
     /** A report names a loss only once that is on the disk; until then it keeps asking about the group. */
     static Report.@Nullable Loss loss(Recovery group, MemberRecord record) {
-        Boolean wasVoter = record.losses.get(group.id());
-        return group.votingRight().state() == State.LOST_DATA && wasVoter != null
-                ? new Report.Loss(group.votingRight().token(), wasVoter)
+        VotingRight right = group.votingRight();
+        boolean isReported = right.state() == State.LOST_DATA
+                && (record.losses.containsKey(group.id()) || right.onlyLacksState());
+        return isReported
+                ? new Report.Loss(right.token(), record.losses.getOrDefault(group.id(), false))
                 : null;
     }
 
@@ -185,6 +207,16 @@ public final class LossCheck {
     /** Keeps which {@code run} of this member {@code peer} has recorded. Both its reports and its answers name that run. */
     public void peerKnows(long peer, Run run) {
         known.put(peer, run);
+        if (run.equals(file.saved().run())) {
+            acceptedBy.add(peer);
+        } else if (file.saved().ranElsewhere(run)) {
+            witnesses.add(peer);
+        }
+    }
+
+    /** Whether {@code peer} has named a run of this member that ran on another directory. Any thread. */
+    public boolean knewLostRun(long peer) {
+        return witnesses.contains(peer);
     }
 
     /** Whether {@code peer} has recorded a run of this member that the data directory does not remember. Any thread. */
@@ -200,7 +232,7 @@ public final class LossCheck {
     public void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
         Run run = answer.known();
         peerKnows(peer, run);
-        if (knowsMissingRun(peer) && answer.isAlive()) {
+        if (file.saved().ranElsewhere(run) && answer.isAlive()) {
             long nowNanos = clock.nanos();
             if (nowNanos - conflictSinceNanos.computeIfAbsent(peer,
                     ignored -> nowNanos) >= CONFLICT_NANOS) {
@@ -214,14 +246,45 @@ public final class LossCheck {
         conflictSinceNanos.remove(peer);
         if (knowsMissingRun(peer)) {
             recordLostRun(peer, run);
-        } else if (counts(answer)) {
-            answer.promises().keySet().stream().sorted().map(groups::get).filter(Objects::nonNull)
-                    .forEach(group -> group.votingRight().receiveAnswer(peer, answer));
-            if (!answer.voterIn().isEmpty() && !file.isFull()) {
-                file.update(record -> answer.voterIn()
-                        .forEach(group -> record.losses.replace(group, true)), () -> {});
+            return;
+        }
+        forEach(answer.electorates(), (group, voters) -> group.firstEntries().peerNames(voters));
+        if (counts(answer)) {
+            forEach(answer.promises(), (group, promise) -> {
+                if (group.votingRight().receiveAnswer(peer, answer)) {
+                    recordOlderCopy(group);
+                }
+            });
+        }
+        forEach(answer.bindings(), Recovery::peerBinds);
+        answer.voterIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
+                .filter(group -> group.votingRight().state() == State.LOST_DATA && !file.isFull())
+                .forEach(group -> OlderRepair.storeRole(file, group.id()));
+    }
+
+    private <T> void forEach(Map<Long, T> byGroup, BiConsumer<Recovery, T> action) {
+        new TreeMap<>(byGroup).forEach((id, value) -> {
+            Recovery group = groups.get(id);
+            if (group != null) {
+                action.accept(group, value);
+            }
+        });
+    }
+
+    /* The current run stands for the lost part of the run before it. A group that does not know its members yet counts as a stored one. */
+    private void recordOlderCopy(Recovery proof) {
+        scope.coverAllGroups();
+        Set<Long> decided = new HashSet<>();
+        for (Recovery group : groups.stream().toList()) {
+            VotingRight right = group.votingRight();
+            if (right.knowsMembers()) {
+                decided.add(group.id());
+                if (scope.covers(group.id()) && !right.isAlone()) {
+                    right.lost("group " + proof.id() + " shows that the disk is an older copy");
+                }
             }
         }
+        scope.record(file.saved().run(), decided);
     }
 
     /*
@@ -229,6 +292,10 @@ public final class LossCheck {
      * reveals the loss.
      */
     private void recordLostRun(long peer, Run run) {
+        if (acceptedBy.remove(peer)) {
+            scope.superseded();
+            groups.stream().forEach(group -> group.votingRight().superseded());
+        }
         scope.coverAllGroups();
         boolean isRecorded = true;
         Set<Long> started = new HashSet<>();
@@ -241,7 +308,7 @@ public final class LossCheck {
         }
     }
 
-    /* Returns false if the group cannot tell yet whether it has lost data, or is left behind. */
+    /* Returns false if the group cannot tell yet whether it has lost data. */
     private boolean recordLoss(Recovery group, long peer, Run run) {
         VotingRight right = group.votingRight();
         PeerReports shared = ledger.of(peer);
@@ -261,6 +328,6 @@ public final class LossCheck {
                     "peer %x knows run %s of this member, which the data directory, in run %s, does not remember"
                             .formatted(peer, run.number(), file.saved().run().number()));
         }
-        return right.state() != State.LEFT_BEHIND;
+        return true;
     }
 }

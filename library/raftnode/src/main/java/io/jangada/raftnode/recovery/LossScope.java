@@ -90,7 +90,13 @@ public final class LossScope {
         return newGroups.contains(group) || file.hasRecovered(group);
     }
 
-    /** Called when a peer names a run that the disk does not remember. That run may have written to any group. */
+    /** Called when another process has run as this member after this one. It may have written to new and repaired groups too. */
+    void superseded() {
+        newGroups.clear();
+        file.forgetRecoveries();
+    }
+
+    /** Called when a peer names a run or a promise that the disk lacks. The lost writes may belong to any group. */
     void coverAllGroups() {
         lastLoss = Found.IN_THIS_RUN;
     }

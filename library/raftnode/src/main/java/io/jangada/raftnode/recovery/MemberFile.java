@@ -174,6 +174,11 @@ public final class MemberFile implements Losses {
         update(record -> record.losses.remove(group), then);
     }
 
+    /** Forgets which groups have recovered in this run. */
+    void forgetRecoveries() {
+        recovered.clear();
+    }
+
     /** Drops the loss and the peers' logs of a group that is destroyed, or new. */
     void forget(long group) {
         recovered.remove(group);

@@ -48,7 +48,7 @@ public final class MemberRecord {
     private final List<Long> nonces;
     /** The last run of each peer that this member has accepted. */
     final Map<Long, Run> peers;
-    /** The groups that have lost data, the oldest loss first, and whether this member was a voter there. */
+    /** The groups that have lost data, the oldest loss first, and for {@link OlderRepair} whether this member was a voter there. */
     final Map<Long, Boolean> losses;
     /** This member's runs that a peer knew and the directory did not. If another peer names one of them, that is no new loss. */
     final List<Run> lostRuns;
@@ -116,11 +116,19 @@ public final class MemberRecord {
      * Whether {@code run} ran on this directory, or is recorded as lost. A run older than the last {@link #RUNS_MAX} counts as remembered.
      */
     boolean remembers(Run run) {
+        return ranHere(run) || lostRuns.contains(run) || run.equals(Run.NONE);
+    }
+
+    /** Whether {@code run} ran on another directory, or on another copy of this one. */
+    boolean ranElsewhere(Run run) {
+        return !ranHere(run) && !run.equals(Run.NONE);
+    }
+
+    private boolean ranHere(Run run) {
         long ago = runNumber - run.number();
-        boolean ranHere = ago >= nonces.size()
+        return ago >= nonces.size()
                 ? nonces.size() == RUNS_MAX
                 : ago >= 0 && nonces.get((int) (nonces.size() - 1 - ago)) == run.nonce();
-        return ranHere || lostRuns.contains(run) || run.equals(Run.NONE);
     }
 
     void addRun(long nonce) {

@@ -34,9 +34,9 @@ final class PeerReports {
     private final Map<Long, GroupReport> reports = new ConcurrentHashMap<>();
     /** The highest term and index that earlier runs had. */
     private final Map<Long, EntryId> promises;
-    /** The current run's promises in groups that have stopped since, here or on the peer. */
+    /** The current run's promises, except the votes and acknowledgements that a running group still has. */
     private final Map<Long, EntryId> held = new HashMap<>();
-    /** The last log that the peer reported while it did not ask. A peer that asks may have an older copy of its disk. */
+    /** The last log that the peer reported while it voted. Any other peer may have an older copy of its disk. */
     private final Map<Long, EntryId> settled;
     private boolean isSaved = true;
     private Run run;
@@ -45,6 +45,8 @@ final class PeerReports {
     private long lastPage;
     private boolean lacksPages = true;
     private boolean hasReportedAll;
+    /** Whether this member does not accept the current run. Written by the network's thread, read by any thread. */
+    private volatile boolean isRefused;
     /** Speaks for the groups that no report names. Written under the lock, read by any thread. */
     private volatile Report others = SILENT;
 
@@ -59,7 +61,19 @@ final class PeerReports {
 
     GroupReport about(long group) {
         GroupReport report = reports.get(group);
-        return report == null ? others.about(group) : report;
+        GroupReport last = report == null ? others.about(group) : report;
+        return isRefused && last.votes()
+                ? new GroupReport(last.durable(), true, null, last.logId())
+                : last;
+    }
+
+    boolean isRefused() {
+        return isRefused;
+    }
+
+    /** Records whether this member refuses the run of the next report. Such a run counts as asking, whatever it says. */
+    void refuse(boolean isNow) {
+        isRefused = isNow;
     }
 
     boolean reports(long group) {
@@ -116,9 +130,7 @@ final class PeerReports {
 
     private void update(Report report, Set<Long> gone, Set<Long> changed) {
         for (Long group : gone) {
-            GroupReport last = reports.remove(group);
-            if (last != null) {
-                hold(group, last.durable());
+            if (reports.remove(group) != null) {
                 changed.add(group);
             }
         }
@@ -127,13 +139,18 @@ final class PeerReports {
             if (!now.equals(reports.put(group, now))) {
                 changed.add(group);
             }
-            if (now.votes()) {
-                dropLaterGenerations(group, now.durable());
+            if (now.votes() && !isRefused) {
+                settle(group, now.durable());
             }
-            if (!now.asks() && !mayBeMistaken(now.durable())
-                    && !now.durable().equals(settled.put(group, now.durable()))) {
-                isSaved = false;
-            }
+        }
+    }
+
+    /* Only a peer that votes makes promises. Any other may run on an empty directory, and must not speak against the true one. */
+    private void settle(Long group, EntryId log) {
+        dropLaterTerms(group, log);
+        hold(group, log);
+        if (!mayBeMistaken(log) && !log.equals(settled.put(group, log))) {
+            isSaved = false;
         }
     }
 
@@ -142,14 +159,16 @@ final class PeerReports {
         return Generations.of(log.term()) > 0 && !Generations.hasCampaigned(log.term());
     }
 
-    /* The peer had begun a later generation by mistake, and has returned. That term would hide all its real promises. */
-    private void dropLaterGenerations(Long group, EntryId log) {
-        for (Map<Long, EntryId> kept : List.of(promises, held)) {
-            EntryId promise = kept.get(group);
-            if (promise != null && Generations.isPastStart(log) && !Generations.isPastStart(promise)
-                    && Generations.range(promise.term()) > Generations.range(log.term())) {
-                kept.remove(group);
-            }
+    /* The peer was repaired in an earlier term, or had begun a later generation by mistake. The later term would hide its real promises. */
+    private void dropLaterTerms(Long group, EntryId log) {
+        EntryId promise = promises.get(group);
+        if (promise != null && Generations.isPastStart(log) && promise.term() > log.term()) {
+            promises.remove(group);
+        }
+        EntryId own = held.get(group);
+        if (own != null && Generations.isPastStart(log)
+                && Generations.range(own.term()) > Generations.range(log.term())) {
+            held.remove(group);
         }
     }
 

@@ -4,9 +4,12 @@ package io.jangada.raftnode.recovery;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Electorate;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PagesWanted;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
@@ -15,6 +18,7 @@ import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
+import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import io.jangada.wal.disk.Disk;
 import java.time.Duration;
 import java.util.Collections;
@@ -23,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,12 +38,15 @@ import java.util.stream.Collectors;
 
 /**
  * Remembers the runs and the promises of the peers, and answers their reports; {@link LossCheck} is the side that asks. It accepts a
- * peer's new run only if that run follows the recorded one, or none is recorded. Belongs to the node loop, unless a method says otherwise.
+ * peer's new run only if that run follows the recorded one, or none is recorded. It keeps the old run while the new one is
+ * {@linkplain Report#isProvisional provisional}, so the true directory may still return. Belongs to the node loop, unless a method says otherwise.
  */
 public final class PromiseLedger {
     /** How long a run counts as alive after its last report. */
     private static final long ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
-    private static final GroupReport UNKNOWN = new GroupReport(EntryId.ZERO, true, null);
+    private static final GroupReport UNKNOWN = new GroupReport(EntryId.ZERO, true, null, 0);
+
+    private record Heard(Run run, long nanos) {}
 
     private final Peers table;
     private final Clock clock;
@@ -47,8 +55,8 @@ public final class PromiseLedger {
     private final PeerLogsFile logsFile;
     private final Groups<Recovery> groups;
     private final Map<Long, PeerReports> peers = new ConcurrentHashMap<>();
-    /** By peer, until when its accepted run counts as alive. */
-    private final Map<Long, Long> aliveUntilNanos = new HashMap<>();
+    /** By peer, the run that this member last served. */
+    private final Map<Long, Heard> heard = new HashMap<>();
     private boolean usesLogsFile;
 
     public PromiseLedger(Peers table, MemberFile file, Groups<Recovery> groups, Disk disk,
@@ -80,6 +88,18 @@ public final class PromiseLedger {
         return peers.values().stream().flatMap(peer -> peer.positions(group).stream()).toList();
     }
 
+    /** Whether the last report of {@code peer} came from a run that this member does not accept. Any thread. */
+    public boolean isRefused(long peer) {
+        PeerReports known = peers.get(peer);
+        return known != null && known.isRefused();
+    }
+
+    /** Whether {@code peer} is known to run a release without bindings. Any thread. */
+    public boolean lacksBindings(long peer) {
+        Introduction last = table.introduction(peer);
+        return last != null && !last.knows(ProtocolVersion.V6);
+    }
+
     PeerReports of(long peer) {
         return peers.computeIfAbsent(peer, ignored -> new PeerReports(peer, groups::stream,
                 new MemberRecord.Logs(Run.NONE, Map.of())));
@@ -97,11 +117,13 @@ public final class PromiseLedger {
      * @return the groups whose reports have changed
      */
     public Set<Long> remember(long peer, Report report) {
+        of(peer).refuse(!isAcceptable(peer, report));
         return of(peer).remember(report);
     }
 
     /** Like {@link #remember(long, Report)}, for a page. */
     public Set<Long> remember(long peer, ReportPage page) {
+        of(peer).refuse(!isAcceptable(peer, page.report()));
         return of(peer).remember(page);
     }
 
@@ -116,13 +138,15 @@ public final class PromiseLedger {
         file.forget(group);
     }
 
-    /** Handles the report of an introduction. Answers if the peer asks about a group, or must learn that it is a voter or a second process. */
+    /** Handles the report of an introduction. Answers if the peer asks about a group, or the answer has news for it. */
     public void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
         if (report.isPaged() && of(peer).lacksPages()) {
             reply.accept(new PagesWanted());
         }
         accept(peer, report, answer -> {
-            if (!answer.promises().isEmpty() || !answer.voterIn().isEmpty() || answer.isAlive()) {
+            if (!answer.promises().isEmpty() || !answer.voterIn().isEmpty() 
+                    || !answer.bindings().isEmpty() || !isAcceptable(peer, report)
+                    || answer.isAlive()) {
                 reply.accept(answer);
             }
         });
@@ -136,16 +160,20 @@ public final class PromiseLedger {
 
     /* Records the run of the report and repairs its losses, if the run is acceptable. */
     private void accept(long peer, Report report, Consumer<RecoveryAnswer> reply) {
-        Run known = file.saved().peers.getOrDefault(peer, Run.NONE);
-        boolean isRecorded = known.equals(report.run());
-        if (!isRecorded && !known.equals(report.follows()) && !known.equals(Run.NONE)) {
+        Run known = recorded(peer);
+        boolean keepsRun = known.equals(report.run())
+                || (report.isProvisional() && !known.equals(Run.NONE));
+        // Two processes would take the binding from each other for ever.
+        boolean mustWait = keepsRun && !known.equals(report.run())
+                && alive(peer).filter(run -> !run.equals(report.run())).isPresent();
+        if (mustWait || !isAcceptable(peer, report)) {
             answer(peer, report, reply);
             return;
         }
-        aliveUntilNanos.put(peer, clock.nanos() + ALIVE_NANOS);
+        heard.put(peer, new Heard(report.run(), clock.nanos()));
         withLoss(report).forEach(group -> group.atOnce()
                 .accept(new GroupEvent.LossReported(peer, report.about(group.id()))));
-        if (isRecorded) {
+        if (keepsRun) {
             answer(peer, report, reply);
         } else if (!file.isFull()) {
             // The answer may let the peer vote, so its run must be durable here first.
@@ -153,6 +181,20 @@ public final class PromiseLedger {
             file.update(record -> record.accept(peer, known, report.run(), left),
                     () -> answer(peer, report, reply));
         }
+    }
+
+    private Run recorded(long peer) {
+        return file.saved().peers.getOrDefault(peer, Run.NONE);
+    }
+
+    private boolean isAcceptable(long peer, Report report) {
+        Run known = recorded(peer);
+        return known.equals(report.run()) || known.equals(report.follows()) || known.equals(Run.NONE);
+    }
+
+    private Optional<Run> alive(long peer) {
+        return Optional.ofNullable(heard.get(peer))
+                .filter(last -> clock.nanos() - last.nanos() < ALIVE_NANOS).map(Heard::run);
     }
 
     /* A member cannot repair a peer that has another generation of the group. */
@@ -166,12 +208,15 @@ public final class PromiseLedger {
         Map<Long, EntryId> promises = new HashMap<>();
         Set<Long> strangerIn = new HashSet<>();
         Map<Long, Electorate> electorates = new HashMap<>();
-        int roomBytes = RecoveryAnswer.ELECTORATES_BYTES_MAX;
+        Map<Long, Binding> bindings = missedBindings(peer, report);
+        int roomBytes = RecoveryAnswer.ELECTORATES_BYTES_MAX
+                - bindings.size() * (Long.BYTES + Binding.BYTES);
         for (long id : new TreeSet<>(report.asks().named())) {
             Recovery group = groups.get(id);
             if (group != null && !group.status().electorate().voters().isEmpty()) {
                 Electorate voters = group.status().electorate();
-                if (voters.index() > report.durable().getOrDefault(id, EntryId.ZERO).index()) {
+                EntryId log = report.durable().getOrDefault(id, EntryId.ZERO);
+                if (voters.index() > log.index() || !Generations.isPastStart(log)) {
                     roomBytes -= Integer.BYTES + Long.BYTES * (2 + voters.voters().size());
                     if (roomBytes < 0) {
                         continue; // Without a promise, the peer asks again.
@@ -185,19 +230,36 @@ public final class PromiseLedger {
             EntryId promise = of(peer).promise(id);
             promises.put(id, group != null && group.isOutdated(promise) ? EntryId.ZERO : promise);
         }
-        Run known = file.saved().peers.getOrDefault(peer, Run.NONE);
-        long nowNanos = clock.nanos();
-        boolean isAlive = !known.equals(report.run())
-                && aliveUntilNanos.getOrDefault(peer, nowNanos) - nowNanos > 0;
+        Run known = recorded(peer);
+        boolean isAlive = !known.equals(report.run()) && alive(peer).equals(Optional.of(known));
         reply.accept(new RecoveryAnswer(known, isAlive, promises, voterIn(peer, report), strangerIn,
-                electorates));
+                electorates, bindings));
+    }
+
+    /* A replaced log gets no entries, and the snapshot of an earlier release has no bindings. */
+    private Map<Long, Binding> missedBindings(long peer, Report report) {
+        Map<Long, Binding> missed = new HashMap<>();
+        for (long id : report.groups()) {
+            Recovery group = groups.get(id);
+            if (group == null || lacksBindings(peer)) {
+                continue;
+            }
+            Binding binding = group.bindings().of(peer);
+            Report.Loss loss = report.losses().get(id);
+            if (loss == null
+                    ? group.acknowledgements().isReplaced(peer, report.about(id))
+                    : loss.token() == binding.token()) {
+                missed.put(id, binding);
+            }
+        }
+        return missed;
     }
 
     private Set<Long> voterIn(long peer, Report report) {
         Set<Long> voterIn = new HashSet<>();
         for (Recovery group : withLoss(report)) {
             Report.Loss loss = report.losses().get(group.id());
-            if (loss != null && !loss.wasVoter() && group.rejoin().leadsVoter(peer)) {
+            if (loss != null && group.rejoin().older().mustTellRole(peer, loss)) {
                 voterIn.add(group.id());
             }
         }

@@ -7,19 +7,26 @@ import io.jangada.raftnode.AlreadyBegunException;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.SkippedEntries;
 import io.jangada.raftnode.storage.GroupStorage;
+import io.jangada.wal.disk.DiskFullException;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -29,12 +36,16 @@ import java.util.function.Consumer;
  * @param votingRight decides whether this member may vote
  * @param acknowledgements decides which acknowledgements of peers count
  * @param rejoin repairs peers while this member leads
+ * @param fileWork runs the tasks that write files
  */
 public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fence fence,
         GroupStorage storage, VotingRight votingRight, Acknowledgements acknowledgements,
-        Rejoin rejoin) implements GroupPart {
+        Rejoin rejoin, Bindings bindings, FirstEntries firstEntries, Executor fileWork,
+        Consumer<GroupEffect> effects) implements GroupPart {
 
     private static final Logger RIVALS_LOGGER = Loggers.named("gossip.Rivals");
+    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
     public long id() {
         return group.id();
@@ -66,27 +77,68 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
     /** Takes the next step of the repair if {@code report} names a loss. */
     public void maybeRepair(long peer, GroupReport report) {
         Report.Loss loss = report.loss();
-        if (loss == null) {
-            return;
-        }
-        if (acknowledgements.isIntact(peer, report)) {
-            rejoin.receiveRepairedLoss(peer, loss);
-        } else {
+        if (loss != null) {
             rejoin.receiveLoss(peer, loss, votingRight.state() != VotingRight.State.LOST_DATA);
         }
     }
 
-    /**
-     * Called just before {@code change} takes effect. If it ends a peer's recovery, that peer's acknowledgements count again.
-     */
-    public void beforeChange(ConfChange change) {
-        Rejoin.token(change).ifPresent(
-                token -> acknowledgements.promoted(change.changes().getFirst().nodeId(), token));
+    /** Whether this member has lost data, and does not have its former role back yet. */
+    public boolean isUnderRepair(GroupStatus status) {
+        Binding own = bindings.of(group.memberId());
+        return votingRight.state() == VotingRight.State.LOST_DATA
+                || ((own.owesVote() || own.at().index() > status.membership().index())
+                        && status.confState().learners().contains(group.memberId()));
     }
 
-    /** Called after {@code change} is applied. If it ends this member's recovery, this member votes again. */
-    public void afterChange(ConfChange change) {
-        Rejoin.token(change).ifPresent(votingRight::promoted);
+    /** Called once {@code change}, of the entry {@code id}, is in force. The bindings already have it. */
+    public void changed(EntryId id, ConfChange change) {
+        rejoin.changed(id, change);
+        votingRight.advance();
+        if (!bindings.isSaved()) { // Now, since a snapshot cannot wait for free space.
+            saveBindings();
+        }
+    }
+
+    /** Takes this member's binding from a peer's answer. */
+    void peerBinds(Binding binding) {
+        if (fence.isOwn(binding.at().term()) && !group.isStopped()) {
+            bindings.learn(group.memberId(), binding);
+            votingRight.advance();
+        }
+    }
+
+    /** Makes the bindings durable in the background. */
+    public void saveBindings() {
+        long token = votingRight.state() == VotingRight.State.RECOVERED ? votingRight.token() : 0;
+        fileWork.execute(() -> {
+            try {
+                bindings.save();
+                inbox.post(new GroupEvent.BindingsSaved(token, true));
+            } catch (IOException failed) {
+                Level level = failed instanceof DiskFullException ? Level.DEBUG : Level.WARNING; // The log reports a full disk.
+                LOGGER.log(group.level(level, "a repair is not stored yet"),
+                        "a repair is not stored yet group=" + id() + " error=" + failed);
+                inbox.post(new GroupEvent.BindingsSaved(token, false));
+            }
+        });
+    }
+
+    public void bindingsSaved(GroupEvent.BindingsSaved attempt) {
+        if (attempt.isDurable()) {
+            votingRight.bindingsSaved(attempt.token());
+        } else {
+            effects.accept(new GroupEffect.Schedule(new GroupEvent.BindingsDue(), RETRY_NANOS));
+        }
+    }
+
+    @Override
+    public void tick(long nowTick) {
+        rejoin.tick(nowTick);
+    }
+
+    @Override
+    public boolean isIdle() {
+        return rejoin.isIdle();
     }
 
     @Override
@@ -104,9 +156,14 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
     /**
      * Handles the leader of a rival: a group with the same number that other members have begun separately. Both groups would acknowledge
      * writes, so this member stops its group or logs an error.
+     *
+     * @param knewLostRun whether that leader has named a run that this member has lost
      */
-    public void rivalHeard(Member leader) {
-        if (votingRight.state() == VotingRight.State.LEFT_BEHIND) {
+    public void rivalHeard(Member leader, boolean knewLostRun) {
+        if (knewLostRun && bindings.of(group.memberId()).equals(Binding.NONE)) {
+            votingRight.lost("peer %x leads the group, and knew a lost run".formatted(leader.id()));
+        }
+        if (votingRight.isLeftBehind()) {
             inbox.fail(new LeftBehindException(group.memberId(), group.id(), leader));
         } else if (group.leads() && votingRight.hasAnswerOf(leader.id())
                 && !status().hasHeardRival()) {

@@ -7,9 +7,12 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Electorate;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.GroupEvent;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -17,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -27,23 +31,18 @@ import java.util.function.Supplier;
  *
  * <pre>
  * state        event                                                     next state
- * (start)      the disk has the record of a loss                         LOST_DATA
- *              it has none                                               ASKING
+ * (start)      the disk has the record of a loss, or lacks the state     LOST_DATA
+ *              otherwise                                                 ASKING
  * ASKING       enough peers have answered, and nothing is missing        VOTING
- * ASKING,      a peer knows a run or a promise that is missing here      LOST_DATA
- * VOTING       the same, and this member is the only voter that it knows LEFT_BEHIND
- * LOST_DATA    the change that names this loss's token is applied        RECOVERED
+ * any          a peer knows a run or a promise that is missing here      LOST_DATA
+ *              the group has bound this member to another log            LOST_DATA
+ * LOST_DATA    the binding that names this loss's token is applied       RECOVERED
  *              an operator declares the group new                        ASKING
- * RECOVERED    the record of the loss is deleted                         VOTING
- * LEFT_BEHIND  none: the group stops once it hears the real leader
+ * RECOVERED    the log's new ID is durable, and the loss is deleted      VOTING
  * </pre>
  *
  * <p><b>Enough peers</b> are a majority of the voters, including this member. The remaining voters then get 300 ms more, because one of them
  * may know of a loss. If a voter has named a run that the directory does not remember, this member always waits for its answer.
- *
- * <p><b>Left behind:</b> a member began a group alone, others joined, and the member lost its directory. It now begins the group alone
- * again, and knows no peer to ask. Its new entries do not belong to the real group. It records no loss, so that an operator can still keep
- * this member and give up the others.
  *
  * <p>Belongs to the node loop; any thread may call the methods that only read.
  */
@@ -54,7 +53,7 @@ public final class VotingRight {
 
     /** See the table above. */
     public enum State {
-        ASKING, VOTING, LOST_DATA, RECOVERED, LEFT_BEHIND
+        ASKING, VOTING, LOST_DATA, RECOVERED
     }
 
     /**
@@ -64,9 +63,11 @@ public final class VotingRight {
      * @param lastChange the index of the last change of membership that was committed and not applied; 0 if there is none
      * @param token a random number that identifies a loss in this run. Each start draws a new one, because a stored token could come
      *     from an older copy of the disk
+     * @param lacksState whether the log is intact, and the state machine lacks the state at its beginning
+     * @param mayHaveLed false if the log's last entries are surely another leader's
      */
-    public record Start(GroupConfig config, long member, EntryId log, long lastChange,
-            long token) {}
+    public record Start(GroupConfig config, long member, EntryId log, long lastChange, long token,
+            boolean lacksState, boolean mayHaveLed) {}
 
     private final Start start;
     private final long group;
@@ -74,6 +75,7 @@ public final class VotingRight {
     private final Consumer<GroupEvent> events;
     private final LogLevels levels;
     private final Losses losses;
+    private final Bindings bindings;
     private final LongPredicate knowsMissingRun;
     private final LongPredicate isCoveredByLoss;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
@@ -83,10 +85,15 @@ public final class VotingRight {
     private Electorate peersElectorate = new Electorate(0, Set.of());
     /** Ticks since a majority has answered. */
     private int majorityTicks;
+    private int lossCount;
     /** Whether this run has recovered. That repairs the losses of all earlier runs, including those that a peer reveals later. */
     private boolean hasRecovered;
     /** Written by the node loop, read by any thread. */
     private volatile State state;
+    /** Written by the node loop, read by any thread. */
+    private volatile long token;
+    /** Whether this member has known no other voter since its loss. Written by the node loop, read by any thread. */
+    private volatile boolean wasAlone;
 
     /**
      * @param events learns when the state or the voters may have changed
@@ -94,7 +101,7 @@ public final class VotingRight {
      * @param isCoveredByLoss see {@link LossScope#covers}
      */
     public VotingRight(Start start, Supplier<AppliedMembership> membership,
-            Consumer<GroupEvent> events, LogLevels levels, Losses losses,
+            Consumer<GroupEvent> events, LogLevels levels, Losses losses, Bindings bindings,
             LongPredicate knowsMissingRun, LongPredicate isCoveredByLoss) {
         this.start = start;
         this.group = start.config().group();
@@ -104,7 +111,10 @@ public final class VotingRight {
         this.losses = losses;
         this.knowsMissingRun = knowsMissingRun;
         this.isCoveredByLoss = isCoveredByLoss;
-        state = losses.has(group) ? State.LOST_DATA : State.ASKING;
+        this.bindings = bindings;
+        token = start.token();
+        state = losses.has(group) || start.lacksState() ? State.LOST_DATA : State.ASKING;
+        wasAlone = start.mayHaveLed();
         hasRecovered = losses.hasRecovered(group);
     }
 
@@ -140,7 +150,17 @@ public final class VotingRight {
     }
 
     long token() {
-        return start.token();
+        return token;
+    }
+
+    /** The ID of this member's log; 0 while it has a loss. */
+    long logId() {
+        return state == State.LOST_DATA ? 0 : bindings.ownLogId();
+    }
+
+    /** Whether this member has only started without its state. It has lost no promise, so the disk records no loss. */
+    boolean onlyLacksState() {
+        return state == State.LOST_DATA && !losses.has(group);
     }
 
     /** Whether {@code peer} has answered this run's question about the group. */
@@ -161,20 +181,54 @@ public final class VotingRight {
 
     /** Whether this member ignores other leaders and candidates, because it is the only voter or was left behind. */
     public boolean isOnItsOwn() {
-        return switch (state) {
-            case LEFT_BEHIND -> true;
-            case ASKING, VOTING -> isAlone();
-            case LOST_DATA, RECOVERED -> false;
-        };
+        return state == State.LOST_DATA ? isLeftBehind() : isAlone();
     }
 
-    /** Starts to vote if enough peers have answered. Called when the group starts, and after each change of membership. */
-    public void checkAnswers() {
+    /** Whether this member has lost data while it was the only voter. No leader can repair it: its own entries may pass for the group's. */
+    public boolean isLeftBehind() {
+        return state == State.LOST_DATA && wasAlone
+                && OnlyVoter.is(start.member(), membership.get().confState());
+    }
+
+    /** Takes the next step, if one is due. Called when the group starts, and after each change of members or bindings. */
+    public void advance() {
+        if (knowsMembers() && !isAlone()) {
+            wasAlone = false;
+        }
+        checkBinding();
         checkAnswers(0);
         report();
     }
 
-    /** Like {@link #checkAnswers()}, after {@code ticks} of 100 ms have passed. */
+    private void checkBinding() {
+        Binding binding = bindings.of(start.member());
+        if (state != State.LOST_DATA) {
+            if (binding.logId() > bindings.ownLogId()) {
+                superseded();
+                lost("entry " + binding.logId() + " has bound this member to another log");
+            }
+        } else if (binding.ends(token, membership.get().index()) && !isLeftBehind()) {
+            hasRecovered = true;
+            bindings.claim(binding);
+            state = State.RECOVERED;
+            events.accept(new GroupEvent.BindingsDue());
+        }
+    }
+
+    /** Ends the loss {@code savedToken}, now that the log's new ID is durable. */
+    void bindingsSaved(long savedToken) {
+        BooleanSupplier isCurrent = () -> state == State.RECOVERED && token == savedToken;
+        if (isCurrent.getAsBoolean()) {
+            losses.remove(group, () -> {
+                if (isCurrent.getAsBoolean()) {
+                    startVoting();
+                    log(Level.INFO, "member has caught up and votes again", "");
+                }
+            });
+        }
+    }
+
+    /** Starts to vote if enough peers have answered, after {@code ticks} of 100 ms have passed. */
     void checkAnswers(int ticks) {
         if (state != State.ASKING || !knowsMembers()) {
             return;
@@ -230,11 +284,15 @@ public final class VotingRight {
         report();
     }
 
-    /** Compares the promise in the answer of {@code peer} with the log that this run started with. */
-    void receiveAnswer(long peer, RecoveryAnswer answer) {
+    /**
+     * Compares the promise in the answer of {@code peer} with the log that this run started with.
+     *
+     * @return whether that proves for the first time that the disk is an older copy
+     */
+    boolean receiveAnswer(long peer, RecoveryAnswer answer) {
         EntryId promise = answer.promises().get(group);
         if (promise == null || !knowsMembers()) {
-            return; // This member asks again.
+            return false; // This member asks again.
         }
         Electorate reported = answer.electorates().getOrDefault(group, peersElectorate);
         if (reported.index() > peersElectorate.index()
@@ -243,45 +301,50 @@ public final class VotingRight {
         }
         // Once this member has reported that it votes, a late answer may name promises of this very start.
         boolean isLate = votes() && answered.contains(peer);
-        if (!isLate && promise.compareTo(start.log()) > 0) {
+        boolean isProven = !isLate && !hasRecovered && !losses.has(group)
+                && promise.compareTo(start.log()) > 0;
+        if (isProven) {
             lost("peer %x knows that it had term %s and index %s, but it began with %s and %s"
                     .formatted(peer, promise.term(), promise.index(), start.log().term(),
                             start.log().index()));
         }
         answered.add(peer);
-        checkAnswers();
+        advance();
+        // Before the first entry, a destroyed creation can explain a lower term.
+        return isProven && (Generations.isPastStart(promise) || Generations.isPastStart(start.log()));
     }
 
-    /** Stops voting, because an earlier run had data that this run lacks. */
+    /** Notes that another process has run as this member after this one. An earlier repair says nothing about its promises. */
+    void superseded() {
+        hasRecovered = false;
+    }
+
+    /** Stops voting, because another run had data that this run lacks. */
     void lost(String why) {
-        if (hasRecovered || state == State.LEFT_BEHIND || state == State.LOST_DATA) {
+        if (hasRecovered) {
             return;
         }
-        if (isAlone()) {
-            state = State.LEFT_BEHIND;
+        if (state == State.LOST_DATA) {
+            if (onlyLacksState()) {
+                losses.add(group);
+            }
+            return;
+        }
+        token = start.token() + ++lossCount;
+        wasAlone = isAlone();
+        losses.add(group);
+        state = State.LOST_DATA;
+        if (wasAlone) {
             log(Level.ERROR, "member votes alone in a group that has others, and abstains: its data"
                     + " directory was emptied, or is an older copy; if it is right, and the others are"
-                    + " to be given up, stop them and start it again", " reason=\"" + why + "\"");
+                    + " to be given up, stop them and recover the group on this member, or force a new"
+                    + " cluster", " reason=\"" + why + "\"");
         } else {
-            state = State.LOST_DATA;
             log(Level.WARNING,
                     "member has lost data and does not vote until it has caught up as a learner",
                     " reason=\"" + why + "\"");
-            losses.add(group);
         }
         report();
-    }
-
-    /** Ends the recovery if {@code token}, from an applied change of membership, identifies this run's loss. */
-    void promoted(long token) {
-        if (state == State.LOST_DATA && token == start.token()) {
-            hasRecovered = true;
-            state = State.RECOVERED;
-            losses.remove(group, () -> {
-                startVoting();
-                log(Level.INFO, "member has caught up and votes again", "");
-            });
-        }
     }
 
     /**
@@ -294,7 +357,7 @@ public final class VotingRight {
             answered.clear();
             majorityTicks = 0;
             log(Level.WARNING, "an operator has declared the group new", "");
-            checkAnswers();
+            advance();
         }
     }
 

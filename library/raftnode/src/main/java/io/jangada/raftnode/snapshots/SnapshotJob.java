@@ -9,6 +9,7 @@ import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.loops.OwnCode;
 import io.jangada.raftnode.state.Agreement;
+import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param isPersistent whether the state machine has its own storage. It then needs a file only if that {@code isForPeer}
  * @param waiting shows the job until it gets its state
  */
-record SnapshotJob(Group group, Inbox inbox, Agreement agreement, SnapshotStore store,
+record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindings, SnapshotStore store,
         @Nullable FileSets sets, boolean isPersistent, boolean isForPeer, Meters meters,
         Meters.Meter waiting) implements Consumer<StateSnapshot> {
 
@@ -45,6 +46,9 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, SnapshotStore 
         waiting.close();
         try (state) {
             agreement.save(state.at().last());
+            if (!maybeSaveBindings()) {
+                return;
+            }
             if (isPersistent) {
                 Meters.Meter persisting = meters.begin(Step.PERSISTING, state.at().index());
                 try (persisting) {
@@ -62,6 +66,17 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, SnapshotStore 
             inbox.fail(e);
         } catch (StackOverflowError | LinkageError | AssertionError own) {
             inbox.fail(new IllegalStateException("the state cannot be written", own));
+        }
+    }
+
+    /* The log must keep their entries until the file has them. */
+    private boolean maybeSaveBindings() {
+        try {
+            bindings.save();
+            return true;
+        } catch (IOException failed) {
+            notSaved(failed);
+            return false;
         }
     }
 

@@ -22,6 +22,7 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.AppliedIndex;
+import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
@@ -72,6 +73,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private final AppliedIndex applied;
     private final GroupPeers peers;
     private final Agreement agreement;
+    private final Bindings bindings;
     private final boolean isPersistent;
     /** Null if the state machine has only streams. */
     private final @Nullable FileSets sets;
@@ -114,7 +116,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
 
     public Snapshots(Group group, Inbox inbox, Consumer<GroupEffect> effects, Shared host,
             @Nullable FileSets sets, @Nullable Saves saves, boolean isPersistent,
-            AppliedIndex applied, GroupPeers peers, Agreement agreement) {
+            AppliedIndex applied, GroupPeers peers, Agreement agreement, Bindings bindings) {
         this.group = group;
         this.inbox = inbox;
         this.effects = effects;
@@ -124,6 +126,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         this.applied = applied;
         this.peers = peers;
         this.agreement = agreement;
+        this.bindings = bindings;
         timing = new SaveTiming(group);
         slots = host.slots();
         store = host.directory().store();
@@ -192,6 +195,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             List<Member> roster = new ArrayList<>(peers.roster());
             agreement.ofSnapshot()
                     .ifPresent(stamp -> roster.add(new Member(stamp.id(), List.of())));
+            bindings.ofSnapshot().ifPresent(roster::add);
             return new Snapshot(newest.at().last(), newest.at().confState(),
                     MemberAddresses.encode(roster, Manifest.offerOf(newest)));
         }
@@ -321,7 +325,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         timing.clear();
         served = waiting;
         waiting = new ArrayList<>();
-        var job = new SnapshotJob(group, inbox, agreement, store,
+        var job = new SnapshotJob(group, inbox, agreement, bindings, store,
                 outgoing.isStreamWanted() ? null : sets, isPersistent, isForPeer, meters,
                 meters.begin(Step.WAITING, 0));
         slots.take(group.id(), () -> effects.accept(new GroupEffect.TakeState(job, job::notSaved)));
@@ -431,6 +435,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             inbox.fail(wrongProgram);
             throw new IOException("this member's program cannot read the snapshot", wrongProgram);
         }
+        bindings.offered(offer.header().snapshot());
         return incoming.receive(offer, isPersistent && (applied.index() > 0 || saves != null),
                 saves != null);
     }

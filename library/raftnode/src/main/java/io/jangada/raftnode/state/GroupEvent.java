@@ -7,7 +7,6 @@ import io.jangada.raft.StorageAppend;
 import io.jangada.raft.StorageApply;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
-import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
@@ -223,7 +222,7 @@ public sealed interface GroupEvent {
     record RemovedBy(long peer) implements FromPeers {}
 
     /** This member is on its own in the group, and has heard another leader. */
-    record RivalHeard(Member leader) implements FromPeers, Quiet {}
+    record RivalHeard(Member leader, boolean knewLostRun) implements FromPeers, Quiet {}
 
     /** The peers' answers have advanced this member's recovery, and it may vote or not. */
     record RecoveryAdvanced(boolean votes) implements FromPeers, Quiet, EvenIfStopped {}
@@ -272,8 +271,7 @@ public sealed interface GroupEvent {
     /** The apply loop has reached a change of membership, and waits until the core has it. */
     record ChangeCommitted(EntryId id, ConfChange change) implements FromApply {}
 
-    /** The state machine has received a change of membership. */
-    record ChangeApplied(ConfChange plain) implements FromApply {}
+    
 
     /** A change that the group itself has proposed has its result. */
     record ChangeEnded() implements FromApply {}
@@ -329,8 +327,11 @@ public sealed interface GroupEvent {
     /** Lagging members may no longer need the entries that the log keeps for them. */
     record CompactionDue() implements Reminder {}
 
-    /** If {@code peer} has caught up, a change of {@code type} ends its loss {@code token}. */
-    record RejoinDue(long peer, long token, ConfChangeType type) implements Reminder {}
+    /** The bindings have changed, and are not durable yet. */
+    record BindingsDue() implements Reminder {}
+
+    /** An attempt to store the bindings has ended. They end the loss {@code token}; 0 stands for none. */
+    record BindingsSaved(long token, boolean isDurable) implements Reminder {}
 
     record CommitNoticesDue() implements Reminder {}
 

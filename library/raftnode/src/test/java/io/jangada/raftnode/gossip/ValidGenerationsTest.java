@@ -14,6 +14,7 @@ import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.storage.MirroredFile;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.MemoryDisk;
@@ -66,11 +67,11 @@ class ValidGenerationsTest {
     @Test
     void fileAboveTheLimitIsRefused() throws IOException {
         try (DiskFile file = disk.create(FILE)) {
-            file.preallocate(LineageFile.BYTES_MAX + 1L);
+            file.preallocate(MirroredFile.BYTES_MAX + 1L);
         }
 
         assertThatIOException().isThrownBy(() -> open(1))
-                .withMessageContaining("above " + LineageFile.BYTES_MAX);
+                .withMessageContaining("above " + MirroredFile.BYTES_MAX);
     }
 
     @Test

@@ -3,25 +3,46 @@ package io.jangada.raftnode.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.RepairEntries;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.state.Bindings;
+import io.jangada.raftnode.state.BindingsFile;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.MemoryDisk;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AcknowledgementsTest {
     private static final long TOKEN = 77;
     private static final GroupReport ASKS = report(GroupSet.of(Set.of(1L)), Map.of());
     private static final GroupReport VOTES = report(GroupSet.NONE, Map.of());
 
-    private ConfState conf = ConfState.ofVoters(List.of(1L, 2L, 3L));
-    private final Acknowledgements acknowledgements = new Acknowledgements();
+    private static final long OLDER_PEER = 3;
+    private static final ConfState THREE = ConfState.ofVoters(List.of(1L, 2L, 3L));
+    private static final ConfState DEMOTED = new ConfState(List.of(1L, 3L), List.of(2L), List.of(),
+            List.of(), false);
+
+    private AppliedMembership conf = AppliedMembership.of(50, THREE);
+    private final Bindings bindings = new Bindings(1,
+            new BindingsFile(new MemoryDisk(), Path.of("/"), new WalIdentity(7, 1)));
+    private final Acknowledgements acknowledgements = new Acknowledgements(bindings,
+            peer -> peer == OLDER_PEER);
+
+    AcknowledgementsTest() throws IOException {}
 
     private static Message ack(long from, long term, long index) {
         return new Message.AppendResponse(from, 1, term, index);
@@ -36,14 +57,46 @@ class AcknowledgementsTest {
                 losses).about(1);
     }
 
-    /** A late report of a loss must not demote a peer that has already recovered from it. */
+    private static GroupReport ofLog(long logId) {
+        return new GroupReport(EntryId.ZERO, false, null, logId);
+    }
+
     @Test
-    void aPeerThatIsPromotedHasRecovered() {
-        assertThat(acknowledgements.isIntact(2, lost(TOKEN))).isFalse();
-        acknowledgements.promoted(2, TOKEN);
-        assertThat(acknowledgements.isIntact(2, lost(TOKEN))).isTrue();
-        assertThat(acknowledgements.isIntact(2, lost(TOKEN + 1))).isFalse();
-        assertThat(acknowledgements.isIntact(3, lost(TOKEN))).isFalse();
+    void peerIsIntactOnlyByItsOwnReport() {
+        bindings.apply(new EntryId(5, 50), RepairEntries.demotion(2, TOKEN, true));
+
+        assertThat(acknowledgements.isIntact(2, lost(TOKEN), conf)).isFalse();
+        assertThat(acknowledgements.isIntact(2, VOTES, conf)).isFalse();
+        assertThat(acknowledgements.isIntact(2, ofLog(50), conf)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "30, false", "40, true", "51, false"})
+    void onlyTheLogOfTheAppliedBindingCounts(long logId, boolean counts) {
+        bindings.apply(new EntryId(5, 40), RepairEntries.demotion(2, TOKEN, true));
+
+        for (Message response : List.of(ack(2, 5, 90), new Message.HeartbeatResponse(2, 1, 5, 3),
+                new Message.VoteResponse(2, 1, 6, true))) {
+            assertThat(acknowledgements.counts(response, ofLog(logId), conf)).as("%s", response)
+                    .isEqualTo(counts);
+        }
+    }
+
+    @Test
+    void boundPeerCountsAfterItsRollback() {
+        bindings.apply(new EntryId(5, 40), RepairEntries.demotion(OLDER_PEER, TOKEN, true));
+
+        assertThat(acknowledgements.counts(ack(OLDER_PEER, 5, 90), VOTES, conf)).isTrue();
+    }
+
+    @Test
+    void onlyTheBoundLossCatchesUp() {
+        conf = AppliedMembership.of(50, DEMOTED);
+        bindings.apply(new EntryId(5, 50), RepairEntries.demotion(2, TOKEN, true));
+
+        assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN), conf)).isTrue();
+        assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN + 1), conf)).isFalse();
+        assertThat(acknowledgements.counts(ack(2, 5, 90), ASKS, conf)).isFalse();
     }
 
     @Test
@@ -59,11 +112,11 @@ class AcknowledgementsTest {
     }
 
     @Test
-    void learnersAcknowledgementsCountBeforeAndAfterItsPromotion() {
-        conf = new ConfState(List.of(1L, 3L), List.of(2L), List.of(), List.of(), false);
+    void learnersAcknowledgementsCountBeforeAndAfterAnOlderPromotion() {
+        conf = AppliedMembership.of(50, DEMOTED);
         assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN), conf)).isTrue();
-        acknowledgements.promoted(2, TOKEN);
-        conf = ConfState.ofVoters(List.of(1L, 2L, 3L));
+        bindings.apply(new EntryId(5, 51), RepairEntries.endOfLoss(ConfChangeType.ADD_NODE, 2, TOKEN));
+        conf = AppliedMembership.of(51, THREE);
         assertThat(acknowledgements.counts(ack(2, 5, 91), lost(TOKEN), conf)).isTrue();
         assertThat(acknowledgements.counts(ack(2, 5, 91), lost(TOKEN + 1), conf)).isFalse();
     }

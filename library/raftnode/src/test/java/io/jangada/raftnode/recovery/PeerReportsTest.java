@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 class PeerReportsTest {
     private static final Report FIRST = paged(1);
     private static final EntryId LOG = new EntryId(3, 40);
-    private static final GroupReport VOTES = new GroupReport(LOG, false, null);
-    private static final GroupReport ASKS = new GroupReport(LOG, true, null);
+    private static final GroupReport VOTES = new GroupReport(LOG, false, null, 0);
+    private static final GroupReport ASKS = new GroupReport(LOG, true, null, 0);
 
     private final PeerReports peer = new PeerReports(2, Stream::empty,
             new MemberRecord.Logs(Run.NONE, Map.of()));

@@ -10,10 +10,17 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.state.Bindings;
+import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.MemoryDisk;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,24 +39,28 @@ class VotingRightTest {
             ConfState.ofVoters(List.of(1L, 2L, 3L)));
     private final OneLoss losses = new OneLoss();
     private final Set<Long> doubting = new HashSet<>();
+    private final Bindings bindings = new Bindings(1,
+            new BindingsFile(new MemoryDisk(), Path.of("/"), new WalIdentity(7, 1)));
     private final VotingRight right = right();
+
+    VotingRightTest() throws IOException {}
 
     private VotingRight right() {
         GroupConfig config = GroupConfig.builder(GROUP, GroupStart.NEW,
                 List.of(member(1), member(2), member(3))).build();
-        return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN),
-                () -> membership, events::add, LogLevels.UNCHANGED, losses, doubting::contains,
+        return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN, false, false),
+                () -> membership, events::add, LogLevels.UNCHANGED, losses, bindings, doubting::contains,
                 group -> losses.coversAllGroups);
     }
 
     private static RecoveryAnswer answer(EntryId promise) {
         return new RecoveryAnswer(Run.NONE, false, Map.of(GROUP, promise), Set.of(), Set.of(),
-                Map.of());
+                Map.of(), Map.of());
     }
 
     private static RecoveryAnswer answer(Electorate voters) {
         return new RecoveryAnswer(Run.NONE, false, Map.of(GROUP, EntryId.ZERO), Set.of(), Set.of(),
-                Map.of(GROUP, voters));
+                Map.of(GROUP, voters), Map.of());
     }
 
     private static Member member(long id) {
@@ -96,7 +107,7 @@ class VotingRightTest {
     @Test
     void abstainsUntilAMajorityHasAnsweredAndTheOthersHadTheirTime() {
         tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
-        right.checkAnswers();
+        right.advance();
         assertThat(events).containsOnly(new GroupEvent.RecoveryAdvanced(false));
         right.receiveAnswer(9, answer(EntryId.ZERO));
         tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
@@ -117,7 +128,7 @@ class VotingRightTest {
 
     @Test
     void waitsForNobodyOnceAllHaveAnswered() {
-        right.checkAnswers();
+        right.advance();
         right.receiveAnswer(2, answer(AT_START));
         right.receiveAnswer(3, answer(AT_START));
         assertThat(right.votes()).isTrue();
@@ -129,7 +140,7 @@ class VotingRightTest {
      */
     @Test
     void answerJustAfterTheMajorityStillProvesALoss() {
-        right.checkAnswers();
+        right.advance();
         right.receiveAnswer(2, answer(EntryId.ZERO));
         assertThat(right.votes()).isFalse();
         right.receiveAnswer(3, answer(new EntryId(6, 0)));
@@ -141,7 +152,7 @@ class VotingRightTest {
     /** Only this peer knows the earlier run. It answers once that run is certainly over. */
     @Test
     void waitsForAPeerThatKnowsAnotherRun() {
-        right.checkAnswers();
+        right.advance();
         doubting.add(3L);
         right.receiveAnswer(2, answer(EntryId.ZERO));
         tick(10 * VotingRight.REMAINING_PEERS_WAIT_TICKS);
@@ -154,7 +165,7 @@ class VotingRightTest {
     void theOnlyVoterAsksNobody() {
         membership = AppliedMembership.of(100, ConfState.ofVoters(List.of(1L)));
         losses.coversAllGroups = true;
-        right.checkAnswers();
+        right.advance();
         assertThat(events).containsOnly(new GroupEvent.RecoveryAdvanced(true));
         assertThat(right.votes()).isTrue();
     }
@@ -171,7 +182,7 @@ class VotingRightTest {
     /** All voters that the member knows may have left the group. */
     @Test
     void countsTheAnswersOfTheCurrentVoters() {
-        right.checkAnswers();
+        right.advance();
         right.receiveAnswer(4, answer(new Electorate(101, Set.of(2L, 4L))));
         tick(VotingRight.REMAINING_PEERS_WAIT_TICKS);
         assertThat(right.votes()).as("not of a group without it").isFalse();
@@ -185,7 +196,7 @@ class VotingRightTest {
         for (EntryId claim : List.of(new EntryId(6, 0), new EntryId(5, 101))) {
             losses.lost = false;
             VotingRight next = right();
-            next.checkAnswers();
+            next.advance();
             next.receiveAnswer(2, answer(claim));
             next.receiveAnswer(3, answer(EntryId.ZERO));
             assertThat(losses.lost).as("%s", claim).isTrue();
@@ -195,7 +206,7 @@ class VotingRightTest {
 
     @Test
     void aLongerLogOfAnEarlierTermIsNoLoss() {
-        right.checkAnswers();
+        right.advance();
         right.receiveAnswer(2, answer(new EntryId(4, 500)));
         right.receiveAnswer(3, answer(EntryId.ZERO));
         assertThat(losses.lost).isFalse();
@@ -203,21 +214,21 @@ class VotingRightTest {
     }
 
     @Test
-    void votesAgainWithThePromotionAfterThisLossOnly() {
-        right.checkAnswers();
+    void votesAgainWithTheBindingOfThisLossOnly() {
+        right.advance();
         right.receiveAnswer(2, answer(new EntryId(6, 0)));
-        right.promoted(TOKEN + 1);
+        bind(right.token() + 1);
         assertThat(right.votes()).isFalse();
-        right.promoted(TOKEN);
+        bind(right.token());
         assertThat(right.votes()).isTrue();
     }
 
     /** A peer answers late, and reports the loss from which the member has already recovered. */
     @Test
     void aClaimOfARunBeforeTheRepairProvesNoOtherLoss() {
-        right.checkAnswers();
+        right.advance();
         right.receiveAnswer(2, answer(new EntryId(6, 0)));
-        right.promoted(TOKEN);
+        bind(right.token());
         right.receiveAnswer(3, answer(new EntryId(6, 0)));
         assertThat(losses.lost).isFalse();
         assertThat(right.votes()).isTrue();
@@ -243,22 +254,62 @@ class VotingRightTest {
      */
     @Test
     void aRunBeforeTheRepairProvesNoOtherLoss() {
-        right.checkAnswers();
+        right.advance();
         right.lost("a run");
         assertThat(losses.lost).isTrue();
-        right.promoted(TOKEN);
+        bind(right.token());
         right.lost("an older run");
         assertThat(losses.lost).isFalse();
         assertThat(right.votes()).isTrue();
+    }
+
+    @Test
+    void bindingEndsALossOnlyOnceItIsAppliedAndTheIdIsDurable() {
+        right.lost("a run");
+        bindings.learn(1, new Binding(new EntryId(6, 101), 101, right.token(), true));
+        right.advance();
+        assertThat(right.state()).isEqualTo(VotingRight.State.LOST_DATA);
+
+        membership = AppliedMembership.of(101, membership.confState());
+        right.advance();
+        right.bindingsSaved(0);
+        assertThat(losses.lost).isTrue();
+        assertThat(right.votes()).isFalse();
+
+        right.bindingsSaved(right.token());
+        assertThat(right.votes()).isTrue();
+        assertThat(right.logId()).isEqualTo(101);
+    }
+
+    @Test
+    void bindingOfAnotherLogIsANewLossEvenAfterARepair() {
+        right.lost("a run");
+        long first = right.token();
+        bind(first);
+
+        bind(-5);
+
+        assertThat(losses.lost).isTrue();
+        assertThat(right.state()).isEqualTo(VotingRight.State.LOST_DATA);
+        assertThat(right.token()).isNotEqualTo(first);
+    }
+
+    /** Applies and stores an entry that binds the member to the log with the loss {@code token}. */
+    private void bind(long token) {
+        long index = membership.index() + 1;
+        bindings.learn(1, new Binding(new EntryId(6, index), index, token, true));
+        membership = AppliedMembership.of(index, membership.confState());
+        right.advance();
+        right.bindingsSaved(token);
     }
 
     /** Lets the member recover on a slow disk. Returns the tasks that still wait for that disk. */
     private List<Runnable> repairedOnASlowDisk() {
         List<Runnable> disk = new ArrayList<>();
         losses.waiting = disk;
-        right.checkAnswers();
+        right.advance();
         right.receiveAnswer(2, answer(new EntryId(6, 0)));
-        right.promoted(TOKEN);
+        bind(right.token());
         return disk;
     }
 

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param durable the term and the commit index on the sender's disk
  * @param asks whether the sender wants an answer about the group
  * @param loss null unless the sender has recorded a loss in the group
+ * @param logId the ID of the sender's log: see {@link Binding}
  */
-public record GroupReport(EntryId durable, boolean asks, Report.@Nullable Loss loss) {
+public record GroupReport(EntryId durable, boolean asks, Report.@Nullable Loss loss, long logId) {
     /** Whether the sender has checked that it lost no data. */
     public boolean votes() {
         return !asks && loss == null;

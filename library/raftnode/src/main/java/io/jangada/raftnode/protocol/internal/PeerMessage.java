@@ -139,14 +139,15 @@ public sealed interface PeerMessage {
             out.flag(keepsUp);
             out.flag(isLazy);
             out.flag(knowsManyGroups);
-            if (takesChanges || protocolVersion != 0) {
+            boolean hasVersion = protocolVersion != 0 || report.hasTail();
+            if (takesChanges || hasVersion) {
                 stalls.writeAll(out);
                 out.flag(takesChanges);
             } else if (stalls.any()) {
                 stalls.write(out);
             }
-            if (protocolVersion != 0) {
-                out.int32(protocolVersion);
+            if (hasVersion) {
+                report.writeTail(out.int32(protocolVersion));
             }
         }
 
@@ -166,10 +167,11 @@ public sealed interface PeerMessage {
             boolean isLazy = in.hasMore() && in.flag();
             boolean knowsManyGroups = in.hasMore() && in.flag();
             Stalls stalls = in.hasMore() ? Stalls.read(in) : Stalls.NONE;
-            return new Introduction(new Report(run, follows, known, asks, durable, losses),
-                    addresses, programVersion, fullDisks, wallMillis, skips, keepsUp, isLazy,
-                    knowsManyGroups, stalls, in.hasMore() && in.flag(),
-                    in.hasMore() ? in.int32() : 0);
+            boolean takesChanges = in.hasMore() && in.flag();
+            int protocolVersion = in.hasMore() ? in.int32() : 0;
+            Report report = new Report(run, follows, known, asks, durable, losses).withTail(in);
+            return new Introduction(report, addresses, programVersion, fullDisks, wallMillis, skips,
+                    keepsUp, isLazy, knowsManyGroups, stalls, takesChanges, protocolVersion);
         }
 
         private static List<HostPort> readAddresses(FieldReader in) {
@@ -190,13 +192,15 @@ public sealed interface PeerMessage {
      * @param promises for each group that the report asks about, the highest term and index that the receiver's earlier runs had
      * @param voterIn the groups with a reported loss that the sender leads, and in which the receiver is a voter
      * @param strangerIn the groups that have begun without the receiver, as far as the sender knows
-     * @param electorates by group, the voters, if they may have changed after the receiver's commit index
+     * @param electorates by group, the voters, if they may have changed after the receiver's commit index, or its log has no entries
+     * @param bindings by group, the receiver's binding, if its report shows that it lacks that; since version 6
      */
     record RecoveryAnswer(Run known, boolean isAlive, Map<Long, EntryId> promises,
             Set<Long> voterIn,
-            Set<Long> strangerIn, Map<Long, Electorate> electorates) implements PeerMessage {
+            Set<Long> strangerIn, Map<Long, Electorate> electorates,
+            Map<Long, Binding> bindings) implements PeerMessage {
 
-        /** The room for electorates in one answer. The receiver asks again about the groups that did not fit. */
+        /** The room for bindings and electorates in one answer. The receiver asks again about the groups that did not fit. */
         public static final int ELECTORATES_BYTES_MAX = 24 << 10;
         private static final int VOTERS_MAX = 1_000;
 
@@ -205,6 +209,7 @@ public sealed interface PeerMessage {
             voterIn = Set.copyOf(voterIn);
             strangerIn = Set.copyOf(strangerIn);
             electorates = Map.copyOf(electorates);
+            bindings = Map.copyOf(bindings);
         }
 
         @Override
@@ -215,6 +220,9 @@ public sealed interface PeerMessage {
             out.set(voterIn, group -> out.int64(group).flag(true)); // No version uses the flag.
             out.set(strangerIn, out::int64);
             out.map(electorates, one -> out.int64(one.index()).set(one.voters(), out::int64));
+            if (!bindings.isEmpty()) {
+                out.map(bindings, one -> one.write(out));
+            }
         }
 
         private static RecoveryAnswer read(FieldReader in) {
@@ -225,7 +233,8 @@ public sealed interface PeerMessage {
             var strangerIn = in.set(GroupSet.COUNT_MAX, in::int64);
             var electorates = in.map(GroupSet.COUNT_MAX,
                     () -> new Electorate(in.int64(), in.set(VOTERS_MAX, in::int64)));
-            return new RecoveryAnswer(known, isAlive, promises, voterIn, strangerIn, electorates);
+            return new RecoveryAnswer(known, isAlive, promises, voterIn, strangerIn, electorates,
+                    in.hasMore() ? in.map(GroupSet.COUNT_MAX, () -> Binding.read(in)) : Map.of());
         }
     }
 
@@ -250,11 +259,16 @@ public sealed interface PeerMessage {
         public void write(FieldWriter out) {
             report.write(out.int64(number).int64(first).flag(hasMore));
             out.set(gone, out::int64);
+            report.writeTail(out);
         }
 
         private static ReportPage read(FieldReader in) {
-            return new ReportPage(in.int64(), in.int64(), in.flag(), Report.read(in),
-                    in.set(GROUPS_MAX, in::int64));
+            long number = in.int64();
+            long first = in.int64();
+            boolean hasMore = in.flag();
+            Report report = Report.read(in);
+            Set<Long> gone = in.set(GROUPS_MAX, in::int64);
+            return new ReportPage(number, first, hasMore, report.withTail(in), gone);
         }
     }
 

@@ -19,21 +19,30 @@ import java.util.TreeSet;
  * @param asks the groups about which the sender wants a {@link PeerMessage.RecoveryAnswer}
  * @param durable by group, the term and the commit index on the sender's disk
  * @param losses the groups in which the sender has lost data
+ * @param logIds by group, the ID of the sender's log, unless that is 0; since version 6
+ * @param isProvisional whether the sender has lost the run that it follows, and can promise nothing before a repair; since version 6
  */
 public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,
-        Map<Long, Loss> losses) {
+        Map<Long, Loss> losses, Map<Long, Long> logIds, boolean isProvisional) {
 
     /**
      * A loss of data in one group.
      *
-     * @param token identifies the loss; the change of membership that carries this token ends the recovery
-     * @param wasVoter whether a leader has told the member that it is a voter; otherwise it stays a learner after its recovery
+     * @param token identifies the loss; the change of membership that carries this token ends the loss
+     * @param wasVoter only for a repair by the rules of earlier releases: whether a leader has told the member that it is a voter
      */
     public record Loss(long token, boolean wasVoter) {}
 
     public Report {
         durable = Map.copyOf(durable);
         losses = Map.copyOf(losses);
+        logIds = Map.copyOf(logIds);
+    }
+
+    /** A report without the fields of version 6. */
+    public Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,
+            Map<Long, Loss> losses) {
+        this(run, follows, known, asks, durable, losses, Map.of(), false);
     }
 
     /** Whether the sender leaves all groups to its pages. To an earlier release, such a report says that the sender votes nowhere. */
@@ -46,6 +55,7 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         Set<Long> asking = new HashSet<>();
         Map<Long, EntryId> logs = new HashMap<>();
         Map<Long, Loss> lost = new HashMap<>();
+        Map<Long, Long> ids = new HashMap<>();
         groups.forEach((group, report) -> {
             logs.put(group, report.durable());
             if (report.asks()) {
@@ -54,8 +64,11 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
             if (report.loss() != null) {
                 lost.put(group, report.loss());
             }
+            if (report.logId() != 0) {
+                ids.put(group, report.logId());
+            }
         });
-        return new Report(run, follows, known, GroupSet.of(asking), logs, lost);
+        return new Report(run, follows, known, GroupSet.of(asking), logs, lost, ids, isProvisional);
     }
 
     /** The groups that this report names, in a new sorted set. */
@@ -70,7 +83,8 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
     public GroupReport about(long group) {
         Loss loss = losses.get(group);
         return new GroupReport(durable.getOrDefault(group, EntryId.ZERO),
-                loss == null ? !votes(group) : asks.mayContain(group), loss);
+                loss == null ? !votes(group) : asks.mayContain(group), loss,
+                logIds.getOrDefault(group, 0L));
     }
 
     /**
@@ -90,6 +104,27 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         asks.write(out);
         out.map(durable, out::entryId);
         out.map(losses, loss -> out.int64(loss.token()).flag(loss.wasVoter()));
+    }
+
+    /** Whether a field of version 6 differs from its default. */
+    boolean hasTail() {
+        return isProvisional || !logIds.isEmpty();
+    }
+
+    /** Writes the fields of version 6, which end a message. */
+    void writeTail(FieldWriter out) {
+        if (hasTail()) {
+            out.flag(isProvisional).map(logIds, out::int64);
+        }
+    }
+
+    Report withTail(FieldReader in) {
+        if (!in.hasMore()) {
+            return this;
+        }
+        boolean provisional = in.flag();
+        return new Report(run, follows, known, asks, durable, losses,
+                in.map(GroupSet.COUNT_MAX, in::int64), provisional);
     }
 
     static Report read(FieldReader in) {

@@ -52,11 +52,13 @@ class PeerMessageTest {
             new HostPort("peer.example", 1));
     private static final RecoveryAnswer RECOVERY_ANSWER = new RecoveryAnswer(new Run(3, 9), true,
             Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
-            Map.of(1L, new Electorate(9, Set.of(1L, 4L))));
+            Map.of(1L, new Electorate(9, Set.of(1L, 4L))), Map.of());
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     private static final Set<Integer> RETIRED_AFTER_V1 = Set.of(3, 4, 5);
+    private static final Report BOUND = new Report(REPORT.run(), REPORT.follows(), REPORT.known(),
+            REPORT.asks(), REPORT.durable(), REPORT.losses(), Map.of(1L, 3L), true);
     /** The kinds to which a later version can add fields. */
-    private static final List<PeerMessage> EXTENSIBLE = List.of(new Introduction(REPORT, ADDRESSES,
+    private static final List<PeerMessage> EXTENSIBLE = List.of(new Introduction(BOUND, ADDRESSES,
             3, GroupSet.NONE, 0, Skips.NONE, true, true, true,
             new Stalls(true, false, GroupSet.of(Set.of(7L))), true, 6),
             new PeerMessage.ChangeWanted(-5, 7,
@@ -64,7 +66,11 @@ class PeerMessageTest {
                             Duration.ofSeconds(9))),
             new PeerMessage.ChangeWanted(-5, 7, new ChangeRequest(ChangeRequest.Verb.UPDATE, 0, 4,
                     ADDRESSES, Duration.ZERO, Bytes.utf8("rack"))),
-            RECOVERY_ANSWER, refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
+            new ReportPage(9, 2, true, BOUND, Set.of(-1L)),
+            new RecoveryAnswer(new Run(3, 9), true, RECOVERY_ANSWER.promises(), Set.of(1L), Set.of(2L),
+                    RECOVERY_ANSWER.electorates(),
+                    Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true))),
+            refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.HistoryWanted(-5, 7, 2, List.of(4L, 3L)),
             new PeerMessage.DeclaredNew(-5, 7, new EntryId(1, 1), new Run(3, -9)),
@@ -304,14 +310,14 @@ class PeerMessageTest {
     @Test
     void theLargestPageAndTheLargestAnswerFit() {
         assertFits(new ReportPage(9, 2, true, REPORT.with(byGroup(ReportPage.GROUPS_MAX,
-                new GroupReport(EntryId.ZERO, true, new Report.Loss(1, true)))), Set.of(-1L)));
+                new GroupReport(EntryId.ZERO, true, new Report.Loss(1, true), 1))), Set.of(-1L)));
         Set<Long> all = Set.copyOf(numbers(GroupSet.COUNT_MAX));
         int electorateBytes = Integer.BYTES + 3 * Long.BYTES;
         assertFits(new PageAnswer(new Run(1, 2), 9, true,
                 new RecoveryAnswer(Run.NONE, true, byGroup(all.size(), EntryId.ZERO),
                         Set.copyOf(numbers(512)), all, // A member reports at most so many losses.
                         byGroup(RecoveryAnswer.ELECTORATES_BYTES_MAX / electorateBytes,
-                                new Electorate(1, Set.of(1L))))));
+                                new Electorate(1, Set.of(1L))), Map.of())));
     }
 
     @Test

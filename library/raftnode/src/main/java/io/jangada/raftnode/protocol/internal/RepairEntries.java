@@ -1,0 +1,62 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.protocol.internal;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeTransition;
+import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import java.util.List;
+
+/** The changes of membership that a repair logs, and their effect on a {@link Binding}. Earlier releases ignore an unknown context. */
+public final class RepairEntries {
+    private static final Bytes DEMOTION = Bytes.utf8("jangada-bind:");
+    private static final Bytes END_OF_LOSS = Bytes.utf8("jangada-rejoin:");
+
+    private RepairEntries() {}
+
+    /** Makes {@code member} a learner, and binds it to the log that has the loss {@code token}. With the token 0, it binds no log. */
+    public static ConfChange demotion(long member, long token, boolean owesVote) {
+        return change(ConfChangeType.ADD_LEARNER_NODE, member,
+                new FieldWriter().bytes(DEMOTION).int64(token).flag(owesVote).toBytes());
+    }
+
+    public static ConfChange promotion(long member) {
+        return change(ConfChangeType.ADD_NODE, member, Bytes.EMPTY);
+    }
+
+    /** Ends the loss {@code token} as the releases up to 0.5.0 do, and binds no log. */
+    public static ConfChange endOfLoss(ConfChangeType type, long member, long token) {
+        return change(type, member, new FieldWriter().bytes(END_OF_LOSS).int64(token).toBytes());
+    }
+
+    private static ConfChange change(ConfChangeType type, long member, Bytes context) {
+        return new ConfChange.V2(ConfChangeTransition.AUTO,
+                List.of(new ConfChangeSingle(type, member)), context);
+    }
+
+    /** The binding of a member after the entry {@code id}, which has made a change of {@code type} to that member. */
+    public static Binding apply(Binding before, EntryId id, ConfChangeType type, Bytes context) {
+        if (has(context, DEMOTION, Long.BYTES + 1)) {
+            FieldReader in = new FieldReader(context.slice(DEMOTION.size(), context.size()));
+            long token = in.int64();
+            return new Binding(id, token == 0 ? 0 : id.index(), token, in.int8() != 0);
+        }
+        if (has(context, END_OF_LOSS, Long.BYTES)) {
+            return new Binding(id, 0, context.longAt(END_OF_LOSS.size()),
+                    before.owesVote() && type != ConfChangeType.ADD_NODE);
+        }
+        boolean settlesRole = type == ConfChangeType.ADD_NODE || type == ConfChangeType.REMOVE_NODE;
+        return before.owesVote() && settlesRole
+                ? new Binding(id, before.logId(), before.token(), false)
+                : before;
+    }
+
+    private static boolean has(Bytes context, Bytes prefix, int fieldBytes) {
+        return context.size() == prefix.size() + fieldBytes
+                && context.slice(0, prefix.size()).equals(prefix);
+    }
+}

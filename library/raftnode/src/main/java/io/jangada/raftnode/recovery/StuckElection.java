@@ -1,0 +1,76 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.recovery;
+
+import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.state.Group;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Logs an error if no election is possible: members that lost data need a leader before they vote, and a leader needs a majority's votes.
+ * A member that has lost data itself, or has just started, may know neither the leader nor the current voters. It stays silent, because a
+ * false alarm could make an operator give up a cluster that would recover. Belongs to the node loop.
+ */
+final class StuckElection {
+    private static final Logger LOGGER = Loggers.named("recovery.Rejoin");
+    private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final Group group;
+    /** The members that have reported a loss while this member knew no leader. */
+    private final Set<Long> withLoss = new TreeSet<>();
+    /** Since when too few voters seem intact for an election; empty if enough are. */
+    private OptionalLong stuckSinceNanos = OptionalLong.empty();
+    private boolean hasWarned;
+
+    StuckElection(Group group) {
+        this.group = group;
+    }
+
+    void leaderChanged() {
+        withLoss.clear();
+        stuckSinceNanos = OptionalLong.empty();
+        group.unelectable(false);
+    }
+
+    /** Handles a loss that {@code peer} reports while this member knows no leader. */
+    void receiveLoss(long peer, boolean isSelfIntact) {
+        withLoss.add(peer);
+        ConfState conf = group.status().confState();
+        long intactVoters = conf.voters().stream()
+                .filter(id -> !withLoss.contains(id)).count();
+        boolean canTell = conf.voters().contains(group.memberId()) && !conf.isJoint()
+                && isSelfIntact;
+        if (!canTell || intactVoters > conf.voters().size() / 2) {
+            stuckSinceNanos = OptionalLong.empty();
+            group.unelectable(false);
+            return;
+        }
+        long nowNanos = group.nanos();
+        if (stuckSinceNanos.isEmpty()) {
+            stuckSinceNanos = OptionalLong.of(nowNanos);
+        }
+        boolean isStuck = nowNanos - stuckSinceNanos.getAsLong() >= STUCK_NANOS;
+        group.unelectable(isStuck);
+        if (!hasWarned && isStuck) {
+            hasWarned = true;
+            LOGGER.log(group.level(Level.ERROR, "nobody can be elected any more"),
+                    "nobody can be elected any more: too many voters have lost data" + advice()
+                            + " group={0,number,#} voters={1} in-order={2}",
+                    group.id(), conf.voters().size(), intactVoters);
+        }
+    }
+
+    private String advice() {
+        return Generations.isPastStart(group.core().basicStatus().last())
+                ? ", as after their disks were put back to copies that were not made at the same moment."
+                        + " Keep all directories, and continue the group with the state of the member"
+                        + " whose log ends with the highest term, and then the highest index"
+                : ". " + LossScope.adviceIfNew(group.id());
+    }
+}
