@@ -4,12 +4,10 @@ package io.jangada.simulation;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.raftnode.Consistency;
-import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -18,14 +16,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The hosts and groups of a {@link RepairRun}, its clients, and the checks of liveness. */
+/** The hosts and groups of a {@link RepairRun}, and the clients that call them. */
 final class RepairCluster {
     /** Shorter than the round trip to a distant host, so that steady writes always keep that host behind. */
     static final Duration TURN = Duration.ofMillis(50);
@@ -167,74 +163,7 @@ final class RepairCluster {
         return host(id).member(group).map(Machine.Started::status).filter(condition).isPresent();
     }
 
-    private static boolean isVoter(RaftStatus status) {
+    static boolean isVoter(RaftStatus status) {
         return status.votes() && status.confState().voters().contains(status.memberId());
-    }
-
-    /** Ends all faults, and checks that each group becomes whole. Afterwards, any host may lose its data. */
-    void settle() throws IOException {
-        bed.tell("all faults end");
-        links.restoreLink();
-        for (RepairHost host : bed.chance.shuffled(hosts)) {
-            if (!host.groups().isEmpty()) {
-                host.bringBack();
-            }
-        }
-        for (RepairGroup group : groups()) {
-            await("a change of members ends", group, relocation(group)::isIdle);
-            relocation(group).destroyLeftovers();
-            checkRecovers(group);
-        }
-        pass(REPORTED);
-        for (RepairGroup group : groups()) {
-            checkRecovers(group); // A loss that one group has proven may have reached the others only now.
-        }
-        for (RepairHost host : hosts) {
-            host.repaired();
-            host.groups().forEach(group -> host.witnesses.addAll(group.voters));
-        }
-        bed.tell("all groups are whole");
-    }
-
-    /** Whether the voters that are healthy and have all their data form a quorum. */
-    boolean hasHealthyMajority(RepairGroup group) {
-        return relocation(group).isIdle() && 2 * group.voters.stream().map(this::host)
-                .filter(host -> host.isHealthy() && !host.isDamaged() && !group.joining.contains(host.id))
-                .count() > group.voters.size();
-    }
-
-    /** Checks that {@code group} takes a write, and that each healthy voter gets it, votes, and knows the true members. */
-    void checkRecovers(RepairGroup group) throws IOException {
-        long countMin = group.seenCount() + 1;
-        await("a healthy majority serves", group, () -> {
-            if (group.seenCount() < countMin) {
-                callLeaders(group);
-            }
-            return group.seenCount() >= countMin;
-        });
-        List<RepairHost> healthy = group.voters.stream().map(this::host).filter(RepairHost::isHealthy).toList();
-        awaitAll("every member votes again", group, healthy,
-                member -> isVoter(member.status()) && member.tally().sum().count() >= countMin);
-        awaitAll("every voter knows the members", group, healthy, member -> group.voters
-                .equals(new TreeSet<>(AppliedMembership.ids(member.status().confState()))));
-        awaitAll("no voter counts as removed", group, healthy, member -> !member.problems().contains(GroupProblem.REMOVED));
-        healthy.forEach(host -> read(host.member(group).orElseThrow(), group));
-    }
-
-    private void awaitAll(String promise, RepairGroup group, List<RepairHost> among, Predicate<Machine.Started> condition) throws IOException {
-        await(promise, group, () -> among.stream().allMatch(host -> host.member(group).filter(condition).isPresent()));
-    }
-
-    void await(String promise, RepairGroup group, BooleanSupplier reached) throws IOException {
-        if (!passUntil(reached, Testbed.WAIT_MAX)) {
-            throw new Violation(promise, "not within " + Testbed.WAIT_MAX.toSeconds() + " s in " + describe(group));
-        }
-    }
-
-    String describe(RepairGroup group) {
-        return hosts(group).stream()
-                .map(host -> host.machine().started(group).map(Object::toString).orElse(host.machine() + ": down")
-                        + (links.isPartitioned(host.id) ? " partitioned" : ""))
-                .collect(Collectors.joining("; ", group + " of " + group.voters + "; ", ""));
     }
 }

@@ -3,6 +3,8 @@ package io.jangada.simulation;
 
 import io.jangada.raftnode.GroupProblem;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +19,12 @@ final class RepairLosses {
     private static final int VOTERS_MIN = 3;
 
     private final RepairCluster cluster;
+    private final RepairChecks checks;
     private final Chance chance;
 
     RepairLosses(RepairCluster cluster) {
         this.cluster = cluster;
+        checks = new RepairChecks(cluster);
         chance = cluster.bed.chance;
     }
 
@@ -61,7 +65,8 @@ final class RepairLosses {
             host.takeCopy();
             return;
         }
-        RepairGroup informed = chance.oneOf(host.groups());
+        RepairGroup informed = Collections.max(chance.shuffled(host.groups()),
+                Comparator.comparing(group -> cluster.hosts(group).stream().allMatch(RepairHost::isHealthy)));
         cluster.links.restoreLink();
         for (RepairHost other : cluster.hosts) {
             if (informed.voters.contains(other.id)) {
@@ -70,8 +75,8 @@ final class RepairLosses {
                 cluster.links.partition(other.id);
             }
         }
-        cluster.checkRecovers(informed);
-        cluster.checkRecovers(informed); // A member stores its commit index with the next entry.
+        checks.checkRecovers(informed);
+        checks.checkRecovers(informed); // A member stores its commit index with the next entry.
         cluster.pass(RepairCluster.REPORTED);
         host.machine().crash();
         switchTo(host, host.copy().orElseThrow());
@@ -121,7 +126,7 @@ final class RepairLosses {
 
     /** Crashes {@code host} and perhaps a twin in a whole cluster, if they may start without their data. Returns the crashed hosts. */
     private List<RepairHost> crashWithTwin(RepairHost host) throws IOException {
-        cluster.settle();
+        checks.settle();
         if (!mayLoseData(host)) {
             return List.of();
         }
@@ -150,7 +155,7 @@ final class RepairLosses {
     /** Returns whether {@code host} may lose data, if need be after all faults have ended. */
     private boolean prepare(RepairHost host) throws IOException {
         if (!mayLoseData(host) && hasEnoughPeers(host) && chance.once(2)) {
-            cluster.settle();
+            checks.settle();
         }
         return mayLoseData(host);
     }

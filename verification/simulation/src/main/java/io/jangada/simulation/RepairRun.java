@@ -2,7 +2,6 @@
 package io.jangada.simulation;
 
 import io.jangada.raftnode.GroupStart;
-import io.jangada.raftnode.RecoveryPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -13,19 +12,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Lets losses of data, outages and changes of members overlap on hosts of the library. Unlike a {@link LongRun}, it does not wait for a
  * repair before the next step.
  *
- * <p>The faults that it looks for need several particular steps in a row. Three things make such rows likely. Each seed leaves out about half
- * of the kinds of steps (swarm testing). Most steps hit the same host. And many come right after an election or a change of members.
+ * <p>The faults that it looks for need several particular steps in a row. Three things make that likely. Each seed leaves out most
+ * kinds of steps (swarm testing). Most steps hit the same host. And many come right after an election or a change of members.
  */
 final class RepairRun {
     /** This seed and all later ones consist of only a repair run: that of the seed which is lower by this number. */
     static final long ALONE_SEED = 2_000_000_000_000L;
 
+    private static final int HOSTS_MAX = 6;
     private static final int GROUPS_MAX = 3;
     private static final int GROWN_SIZE = 3;
     private static final int WEIGHT_MAX = 3;
@@ -39,6 +38,7 @@ final class RepairRun {
     private final Testbed bed;
     private final Chance chance;
     private final RepairCluster cluster;
+    private final RepairChecks checks;
     private final RepairLosses losses;
     private final List<Integer> groupSizes;
     /** The kinds of steps that change a host's data or a group's members in this run. */
@@ -49,7 +49,8 @@ final class RepairRun {
     RepairRun(long seed, Trace trace) {
         bed = new Testbed(seed % ALONE_SEED, "repairs", trace);
         chance = bed.chance;
-        cluster = new RepairCluster(bed, chance.between(3, 6));
+        cluster = new RepairCluster(bed, chance.between(3, HOSTS_MAX));
+        checks = new RepairChecks(cluster);
         losses = new RepairLosses(cluster);
         groupSizes = chance.oneOf(List.of(List.of(3), List.of(3), List.of(1, 3), List.of(1, 1, 3), List.of(1, 2, 3, 4, 5)));
         focus = cluster.host(1);
@@ -69,7 +70,7 @@ final class RepairRun {
                 chance.oneOf(steps).make();
                 pause();
             }
-            cluster.settle();
+            checks.settle();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -82,11 +83,11 @@ final class RepairRun {
     }
 
     private List<Step> drawSteps() {
-        List<Step> drawn = new ArrayList<>(List.of(this::change, this::change, this::shiftOutage, this::checkMajorities));
+        List<Step> drawn = new ArrayList<>(List.of(this::change, this::change, this::shiftOutage, checks::checkMajorities));
         for (Step often : List.<Step>of(this::shiftOutage, this::dependOnLaggard, this::dependOnLaggard, this::interruptChange)) {
             drawn.addAll(Collections.nCopies(chance.once(2) ? chance.between(1, WEIGHT_MAX) : 0, often));
         }
-        for (Step seldom : List.<Step>of(this::found, this::restart, this::blockApplyThread, this::cutLink, this::editList, this::planRecovery, this::transfer,
+        for (Step seldom : List.<Step>of(this::found, this::restart, this::blockApplyThread, this::cutLink, this::editList, checks::planRecovery, this::transfer,
                 this::repeatAddition, () -> losses.replace(victim()),
                 () -> losses.mountDirectoryLate(victim(), this::pause),
                 () -> losses.mountStatesLate(victim(), this::pause))) {
@@ -99,14 +100,15 @@ final class RepairRun {
         if (chance.once(3)) {
             cluster.links.distance(victim().id, Duration.ofMillis(chance.between(5, 60)));
         }
-        for (int count = chance.between(1, 2); count > 0; count--) {
+        found();
+        if (chance.between(1, HOSTS_MAX) < cluster.hosts.size()) {
             found();
         }
         if (chance.once(6)) { // Some founders are absent.
             shiftOutage();
             return;
         }
-        cluster.settle();
+        checks.settle();
         for (RepairGroup group : cluster.groups()) {
             if (group.voters.size() == 1 && !chance.once(3)) {
                 cluster.relocation(group).begin(hostsAroundFocus(GROWN_SIZE));
@@ -160,8 +162,10 @@ final class RepairRun {
         cluster.pass(PAUSE);
         cluster.callLeaders(group);
         cluster.pass(WRITE);
-        if (chance.once(2)) {
-            checkMajorities();
+        if (cluster.relocation(group).leftovers().stream().anyMatch(laggards::contains)) {
+            checks.planRecovery();
+        } else if (chance.once(2)) {
+            checks.checkMajorities();
         }
     }
 
@@ -279,8 +283,11 @@ final class RepairRun {
                 : chance.shuffled(cluster.hosts).stream().map(host -> host.id)
                         .sorted(Comparator.comparing(id -> leaves && group.voters.contains(id)))
                         .limit(chance.oneOf(groupSizes)).toList();
+        if (group.voters.equals(new TreeSet<>(voters))) {
+            return;
+        }
         if (!losses.allowMove(group, voters.size())) {
-            cluster.settle();
+            checks.settle();
         }
         relocation.begin(voters);
         if (!group.joining.isEmpty() && !chance.once(4)) {
@@ -298,46 +305,6 @@ final class RepairRun {
             listed.add(host.id);
             listed.add(chance.oneOf(cluster.hosts).id);
             host.configure(group, chance.oneOf(List.of(GroupStart.values())), listed);
-        }
-    }
-
-    /** Asks for a recovery plan, on a removed member if there is one. */
-    private void planRecovery() throws IOException {
-        RepairGroup group = cluster.groups().stream()
-                .filter(one -> !cluster.relocation(one).leftovers().isEmpty()).findFirst().orElseGet(this::anyGroup);
-        List<RepairHost> leftovers = cluster.relocation(group).leftovers();
-        RepairHost host = chance.oneOf(leftovers.isEmpty() ? cluster.hosts(group) : leftovers);
-        host.bringBack();
-        checkMajorities();
-        if (host.isDamaged() || !reachesLeader(host, group)) {
-            return;
-        }
-        bed.tell(host.machine() + " plans a recovery of " + group);
-        CompletableFuture<RecoveryPlan> plan = host.member(group).orElseThrow().node().planRecovery();
-        cluster.await("every call ends", group, plan::isDone);
-        if (!plan.isCompletedExceptionally() && reachesLeader(host, group)) {
-            throw new Violation("a healthy group gets no recovery plan", host.machine() + " has one for " + cluster.describe(group));
-        }
-    }
-
-    private boolean reachesLeader(RepairHost host, RepairGroup group) {
-        return host.member(group).isPresent() && cluster.hasHealthyMajority(group) && cluster.leader(group)
-                .filter(leader -> host.machine().host().network().isConnected(leader.machine().id)).isPresent();
-    }
-
-    /** Checks liveness while the hosts that are down or partitioned stay so. */
-    private void checkMajorities() throws IOException {
-        cluster.links.restoreLink();
-        for (RepairHost host : cluster.hosts) {
-            if (host.machine().isUp()) {
-                host.run();
-            }
-        }
-        for (RepairGroup group : cluster.groups()) {
-            if (cluster.hasHealthyMajority(group)) {
-                bed.tell(group + " has a healthy majority");
-                cluster.checkRecovers(group);
-            }
         }
     }
 
