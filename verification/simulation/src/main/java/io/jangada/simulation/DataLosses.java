@@ -24,15 +24,15 @@ final class DataLosses {
      * For each member, the peers that it has received messages from since it got its current disk.
      */
     private final Map<Long, Set<Long>> acquaintances = new HashMap<>();
-    /** The members that became learners after their loss. The leader promotes them only when they have caught up. */
-    private final Set<Long> learners = new HashSet<>();
+    /** For each member that became a learner after its loss, the index of that entry. */
+    private final Map<Long, Long> demotions = new HashMap<>();
 
     /**
      * {@code member} lost data when the highest applied index of all members was {@code applied}.
      */
     void lost(long member, long applied) {
         losses.put(member, Math.max(1, applied));
-        learners.remove(member);
+        demotions.remove(member);
         acquaintances.remove(member);
     }
 
@@ -45,7 +45,7 @@ final class DataLosses {
     void configuration(long index, ConfState conf) {
         losses.forEach((member, applied) -> {
             if (index > applied && !isVoter(conf, member)) {
-                learners.add(member);
+                demotions.merge(member, index, Math::min);
             }
         });
     }
@@ -54,10 +54,10 @@ final class DataLosses {
         return conf.voters().contains(member) || conf.votersOutgoing().contains(member);
     }
 
-    /** Checks that {@code member} has caught up if its status says that it may vote. That ends its loss. */
+    /** Checks that {@code member} has caught up if its status says that it may vote. That ends its loss, as does applying its demotion. */
     void look(long member, RaftStatus status) {
         Long loss = losses.get(member);
-        if (loss == null || !status.votes()) {
+        if (loss == null || (!status.votes() && status.applied() < demotions.getOrDefault(member, Long.MAX_VALUE))) {
             return;
         }
         if (status.applied() < loss) {
@@ -85,7 +85,7 @@ final class DataLosses {
      */
     boolean mustNotCount(Message message, Collection<ConfState> inForce) {
         long member = message.from();
-        return losses.containsKey(member) && !learners.contains(member)
+        return losses.containsKey(member) && !demotions.containsKey(member)
                 && acquaintances.getOrDefault(message.to(), Set.of()).contains(member)
                 && inForce.stream().allMatch(conf -> isVoter(conf, member));
     }
