@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,6 +120,10 @@ class RecoveryInPlaceTest {
         }
         hosts.crash(1);
         hosts.crash(2);
+        hosts.cluster.hub.isolate(5);
+        // A notice of its removal would end the plan for another reason.
+        hosts.cluster.peers(4).losesNote = note -> PeerMessage.decode(note)
+                .orElseThrow() instanceof PeerMessage.Removed;
         hosts.startStored(3);
 
         assertThatThrownBy(() -> hosts.cluster.result(hosts.node(3, 1).planRecovery()))
