@@ -92,6 +92,23 @@ class ClusterViewTest {
         assertThat(banner).isInViewport();
     }
 
+    /* The test kit cannot force a member, so the test edits the member's answer. */
+    @Test
+    void splitBrainHasABannerWhileTheMemberReportsIt() {
+        Page page = pages.open(ETCD.cluster().leader().endpoint(), "cluster", 1280,
+                ColorScheme.LIGHT);
+        String health = """
+                "health":[{"check":"origin","level":"problem","text":"two origins","advice":"Choose."}],"unknown":""";
+        page.route("**/console/api/cluster",
+                route -> route.fulfill(new Route.FulfillOptions().setContentType("application/json")
+                        .setBody(route.fetch().text().replace("\"health\":", health))));
+
+        assertThat(page.locator("#quorum")).containsText("Split brain");
+        assertThat(page.locator(".findings")).containsText("two origins");
+        page.unrouteAll();
+        assertThat(page.locator("#quorum")).isEmpty();
+    }
+
     /* The test kit has no TLS and no earlier release, so the test edits the member's answer. */
     @Test
     void cardsShowQuotaCertificatesAndMembersThatDoNotJudge() {

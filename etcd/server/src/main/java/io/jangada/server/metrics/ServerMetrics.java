@@ -256,6 +256,16 @@ public final class ServerMetrics {
                 .register(registry);
     }
 
+    /** Adds the cluster's ID and origin. The origin is empty until the member knows it. Call it once. */
+    public void attachOrigin(long clusterId, Supplier<Optional<String>> origin) {
+        GaugeWithCallback.builder().name("jangada_server_origin")
+                .help("1, labeled with the hexadecimal cluster ID and how the cluster began.")
+                .labelNames("cluster_id", "origin")
+                .callback(gauge -> origin.get()
+                        .ifPresent(known -> gauge.call(1, Long.toHexString(clusterId), known)))
+                .register(registry);
+    }
+
     /** Adds the lag of a standby, which is empty while it is unknown. Call it once. */
     public void attachStandby(Supplier<Optional<Duration>> lag) {
         GaugeWithCallback.builder().name("jangada_server_standby_lag_seconds")

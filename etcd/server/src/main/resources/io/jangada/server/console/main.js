@@ -10,7 +10,7 @@ import {flowView} from "./flow.js";
 import {loginForm} from "./login.js";
 import {seen} from "./members.js";
 import {overviewView} from "./overview.js";
-import {showQuorum} from "./quorum.js";
+import {noticeOf, showNotice} from "./quorum.js";
 
 /** @import {About, Answers, Cluster, Figures, View} from "./types.js" */
 
@@ -28,7 +28,9 @@ let about;
 let answers;
 /** @type {View | undefined} */
 let view;
-let isAsking = false, wantsLogin = false, isQuorumLost = false, answeredAt = Date.now(), failure = "";
+let isAsking = false, wantsLogin = false, answeredAt = Date.now(), failure = "";
+/** @type {import("./quorum.js").Notice | undefined} */
+let notice;
 
 function open() {
   if (!about) {
@@ -97,13 +99,13 @@ async function poll() {
   try {
     if (!asked) { // This route needs no user, so the login form has the banner too.
       about = await askBriefly("about");
-      isQuorumLost = about?.quorumLost === true;
+      notice = noticeOf(about ?? {});
     } else {
       /** @type {Cluster | undefined} */
       const cluster = asked.needs?.includes("cluster") ? await askBriefly("cluster") : undefined;
       const own = cluster?.members.find(one => one.self);
       answers = remember(own?.figures ?? await askBriefly("member"), cluster);
-      isQuorumLost = answers.member.quorumLost === true;
+      notice = noticeOf(answers.member);
       say(standing, `${own?.name || "this member"}: ${own?.learner ? "learner" : role(answers.member)}`);
     }
     answeredAt = Date.now();
@@ -127,7 +129,7 @@ async function poll() {
 function showAge() {
   const millis = Date.now() - answeredAt;
   const isOld = millis > oldMillis && !wantsLogin;
-  showQuorum(isQuorumLost && millis <= oldMillis); // An unreachable member says nothing about the quorum.
+  showNotice(millis <= oldMillis ? notice : undefined); // An unreachable member says nothing about the quorum.
   place.classList.toggle("old", isOld);
   standing.classList.toggle("problem", isOld);
   say(freshness, answers ? `updated ${age(millis)} ago` : "");

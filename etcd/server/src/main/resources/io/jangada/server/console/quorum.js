@@ -1,12 +1,27 @@
-// The lost-quorum banner above every view. The member decides when quorum is lost, so an ordinary election shows no banner.
+// The banner above every view, for a lost quorum or a split brain. The member decides both, so an ordinary election shows no banner.
 import {fill, h} from "./dom.js";
 
-const banner = /** @type {HTMLElement} */ (document.getElementById("quorum"));
+/** @typedef {{title: string, text: string}} Notice */
 
-/** @param {boolean} isLost */
-export function showQuorum(isLost) {
-  if (banner.hasChildNodes() !== isLost) { // A screen reader announces every change.
-    fill(banner, isLost && [h("strong", null, "Quorum lost."),
-      " This member cannot reach a leader, so its writes and linearizable reads fail. ", h("a", {href: "#cluster"}, "See the cause and what to do")]);
+const banner = /** @type {HTMLElement} */ (document.getElementById("quorum"));
+const lostQuorum = {title: "Quorum lost.", text: "This member cannot reach a leader, so its writes and linearizable reads fail."};
+const splitBrain = {title: "Split brain.", text: "Two clusters run under this cluster ID, and both may accept writes."};
+/** @type {Notice | undefined} */
+let shown;
+
+/**
+ * A split brain comes first: it may be the cause of a lost quorum.
+ * @param {{quorumLost?: boolean, health?: {check: string, text: string}[]}} member
+ */
+export function noticeOf({quorumLost, health = []}) {
+  const isSplit = health.some(one => one.check === "origin" || one.text.startsWith("there are two groups"));
+  return isSplit ? splitBrain : quorumLost ? lostQuorum : undefined;
+}
+
+/** @param {Notice | undefined} notice */
+export function showNotice(notice) {
+  if (notice !== shown) { // A screen reader announces every change.
+    shown = notice;
+    fill(banner, notice && [h("strong", null, notice.title), ` ${notice.text} `, h("a", {href: "#cluster"}, "See the cause and what to do")]);
   }
 }

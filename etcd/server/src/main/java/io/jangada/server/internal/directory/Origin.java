@@ -108,6 +108,11 @@ public final class Origin {
         return !founders.equals(Founders.NONE) || force.count > 0;
     }
 
+    /** Whether the cluster began with {@code --force-new-cluster}. */
+    public boolean isForced() {
+        return force.count > 0;
+    }
+
     /** Whether the cluster began with the directories of etcd. */
     public boolean isImported() {
         return source instanceof Etcd;
@@ -241,7 +246,7 @@ public final class Origin {
         return encode().hashCode();
     }
 
-    /** How the cluster began, for the log. Hash and revision are those that {@code snapshot status} prints. */
+    /** How the cluster began, in the same words on all its members. Hash and revision are those that {@code snapshot status} prints. */
     @Override
     public String toString() {
         if (force.count > 0) {

@@ -9,6 +9,8 @@ public enum Check {
     MEMBERS("the member is a learner"),
     /** A leader is known. */
     QUORUM("the member knows no leader, or its cluster has split"),
+    /** No member of another origin runs under the cluster's ID. */
+    ORIGIN("split brain: a member of another origin runs under the same cluster ID"),
     /** The leader stays. */
     ELECTIONS("the leader changes often"),
     /** The member votes. */

@@ -8,7 +8,6 @@ import io.jangada.server.internal.load.RecentClients;
 import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -63,11 +62,13 @@ public final class Checkup {
      * @param clients gets its ticks from the judgement
      */
     public static Checkup start(LocalMember member, RaftHost host, Map<String, TlsContexts> tls,
-            Executor background, Scheduler scheduler, RecentClients clients) {
+            Executor background, Scheduler scheduler, RecentClients clients,
+            FormerPeers formerPeers) {
         PeerTrials trials = PeerTrials.of(host.network(), tls.containsKey("peers"), member.loop());
-        Observation observation = new Observation(member, host, scheduler, clients, trials);
+        Observation observation = new Observation(member, host, scheduler, clients, trials,
+                formerPeers);
         Checkup checkup = new Checkup(member.loop(), background, () -> Stored.read(member, tls),
-                observation::facts, trials, new Report(member.memberId(), List.of(), List.of()));
+                observation::facts, trials, Report.empty(member.memberId()));
         member.loop().execute(() -> checkup.tick(0, observation::tick));
         member.loop().execute(trials::repeat);
         return checkup;

@@ -13,7 +13,7 @@ import java.util.List;
  * @param pause the latest long pause of the process within {@link History#MEMORY}; zero if there was none
  */
 record Facts(long id, String name, int version, Duration electionTimeout, Instant now,
-        QuorumFacts quorum,
+        QuorumFacts quorum, OriginFacts origin,
         List<PeerFacts> peers, LagFacts lag, DiskFacts disk, StoreFacts store, StandbyFacts standby,
         List<TlsFacts> tls,
         Duration pause, LoadFacts load) {
@@ -21,6 +21,7 @@ record Facts(long id, String name, int version, Duration electionTimeout, Instan
     /** The judgement. It depends on these facts alone. */
     Report judge() {
         List<Finding> found = new ArrayList<>(quorum.judge(name, id, electionTimeout));
+        found.addAll(origin.judge(name));
         peers.forEach(peer -> found.addAll(peer.judge(name, version)));
         found.addAll(lag.judge(name));
         found.addAll(disk.judge(name));
@@ -35,6 +36,7 @@ record Facts(long id, String name, int version, Duration electionTimeout, Instan
                     "If jvm_gc_collection_seconds has grown as much, raise the heap: JANGADA_JAVA_OPTS=-Xmx2g."
                             + " Otherwise look for swapping, a limit on processor time, or an overloaded machine."));
         }
-        return Report.of(id, found, tls.stream().flatMap(side -> side.expiries(now)).toList());
+        return Report.of(id, new Report.Lineage(origin.own(), standby.source()), found,
+                tls.stream().flatMap(side -> side.expiries(now)).toList());
     }
 }

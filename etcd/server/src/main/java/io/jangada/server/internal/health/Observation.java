@@ -35,15 +35,17 @@ final class Observation {
     private final Scheduler scheduler;
     private final LoadHistory load;
     private final PeerTrials trials;
+    private final FormerPeers formerPeers;
     /** The committed entries that each follower lacked, when this member last looked as the leader. */
     private Map<Long, Long> lacking = Map.of();
 
     Observation(LocalMember member, RaftHost host, Scheduler scheduler, RecentClients clients,
-            PeerTrials trials) {
+            PeerTrials trials, FormerPeers formerPeers) {
         this.member = member;
         this.host = host;
         this.scheduler = scheduler;
         this.trials = trials;
+        this.formerPeers = formerPeers;
         load = new LoadHistory(clients, new RefusalLog(Loggers.named("Load"), member.nanos()));
         condition = GroupInternals.of(member.node());
         electionTimeout = Duration.ofMillis(member.config().electionTimeoutMillis());
@@ -81,7 +83,7 @@ final class Observation {
         return new Facts(member.memberId(), member.config().name(), Applier.VERSION,
                 electionTimeout,
                 InstantSource.system().instant(), quorum(status, stored, nowNanos),
-                peers(stored.store()),
+                formerPeers.facts(), peers(stored.store()),
                 lag(status, stored.store()),
                 new DiskFacts(condition.lacksRoom(), stored.rooms(),
                         Duration.ofNanos(condition.forcingNanos()),

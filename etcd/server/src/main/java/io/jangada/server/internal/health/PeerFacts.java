@@ -15,6 +15,8 @@ import java.util.Map;
  */
 record PeerFacts(String name, String failure, int version, String trialFailure) {
 
+    /** Words of the reason with which members of all releases refuse another origin. */
+    private static final String OTHER_ORIGIN = "belong to different";
     private static final String RESTORED = "One of the two was restored or forced, and the other was not, or at"
             + " another time. Stop the members that have the wrong data.";
     private static final String MIXED_TLS = "Use https peer URLs and certificates on all members, or on none.";
@@ -31,7 +33,7 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
                     "If etcd runs there, move that member to Jangada too: one cluster cannot have both."
                             + " Otherwise correct the peer URL."),
             Map.entry("protocol versions", "Upgrade one version at a time."),
-            Map.entry("belong to different", RESTORED),
+            Map.entry(OTHER_ORIGIN, RESTORED),
             Map.entry("restored members has not started", "Start the other restored members."),
             Map.entry("does not speak TLS", MIXED_TLS), Map.entry("may want TLS", MIXED_TLS),
             Map.entry("speaks TLS", MIXED_TLS), Map.entry("in the TLS handshake", MIXED_TLS),
@@ -60,6 +62,9 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
                             .map(Map.Entry::getValue)
                             .findFirst()
                             .orElse("Start that member, and open its peer port in the firewall.")));
+        }
+        if (failure.contains(OTHER_ORIGIN)) {
+            found.add(OriginFacts.twoOrigins(own + " and " + name + " refuse each other"));
         }
         if (!trialFailure.isEmpty()) {
             found.add(failedTrial(own));

@@ -6,9 +6,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.jangada.raft.model.Bytes;
+import io.jangada.server.internal.directory.Origin;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,10 +22,12 @@ import java.util.stream.Stream;
  * A member's judgement of itself at one moment. Immutable.
  *
  * @param member its ID
+ * @param lineage where its data comes from
  * @param findings what is wrong, in the order of the checks; empty if all is well
  * @param certificates those that it depends on, the first to expire first
  */
-public record Report(long member, List<Finding> findings, List<Expiry> certificates) {
+public record Report(long member, Lineage lineage, List<Finding> findings,
+        List<Expiry> certificates) {
 
     /** A report has the worst findings of each check. */
     static final int FINDINGS_PER_CHECK_MAX = 4;
@@ -39,15 +44,31 @@ public record Report(long member, List<Finding> findings, List<Expiry> certifica
      */
     public record Expiry(String side, boolean isAuthority, String subject, Instant notAfter) {}
 
+    /**
+     * Where a member's data comes from.
+     *
+     * @param origin how its cluster began
+     * @param source the ID of the cluster that it follows as a standby; otherwise 0
+     */
+    public record Lineage(Origin origin, long source) {
+        /** In a report of 0.5.0 or earlier, or for a caller without a user. It contradicts no origin. */
+        public static final Lineage UNKNOWN = new Lineage(Origin.UNDECIDED, 0);
+    }
+
     /** Copies the lists. */
     public Report {
         findings = List.copyOf(findings);
         certificates = List.copyOf(certificates);
     }
 
+    /** The report before the first judgement. */
+    static Report empty(long member) {
+        return new Report(member, Lineage.UNKNOWN, List.of(), List.of());
+    }
+
     /** Orders what the checks have found, and limits it. */
-    static Report of(long member, List<Finding> found, List<Expiry> certificates) {
-        return new Report(member,
+    static Report of(long member, Lineage lineage, List<Finding> found, List<Expiry> certificates) {
+        return new Report(member, lineage,
                 Stream.of(Check.values()).flatMap(check -> found.stream()
                         .filter(one -> one.isOf(check))
                         .sorted(Comparator.comparing(Finding::level).reversed())
@@ -70,20 +91,21 @@ public record Report(long member, List<Finding> findings, List<Expiry> certifica
 
     /** The report whose texts also name clients. */
     Report forAdministrator() {
-        return new Report(member, findings.stream().map(Finding::forAdministrator).toList(),
+        return new Report(member, lineage,
+                findings.stream().map(Finding::forAdministrator).toList(),
                 certificates);
     }
 
     /** The report for a caller without a user. It tells no more than the metrics, which need no user either. */
     public Report levelsOnly() {
-        return new Report(member, Stream.of(Check.values())
+        return new Report(member, Lineage.UNKNOWN, Stream.of(Check.values())
                 .flatMap(check -> level(check).stream().map(level -> new Finding(check.label(),
                         level, Long.toHexString(member) + ": " + check.general(),
                         check == Check.QUORUM ? QuorumFacts.WAY_OUT : ASK_AS_USER)))
                 .toList(), List.of());
     }
 
-    /** The fields {@code id}, {@code health} and {@code certificates}. */
+    /** The fields {@code id}, {@code origin}, {@code standbyOf}, {@code health} and {@code certificates}. */
     public JsonObject json() {
         JsonArray health = new JsonArray();
         for (Finding one : findings) {
@@ -105,6 +127,11 @@ public record Report(long member, List<Finding> findings, List<Expiry> certifica
         }
         JsonObject all = new JsonObject();
         all.addProperty("id", Long.toHexString(member));
+        if (!lineage.equals(Lineage.UNKNOWN)) {
+            all.addProperty("origin",
+                    HexFormat.of().formatHex(lineage.origin().encode().toByteArray()));
+            all.addProperty("standbyOf", Long.toHexString(lineage.source()));
+        }
         all.add("health", health);
         all.add("certificates", ends);
         return all;
@@ -116,12 +143,21 @@ public record Report(long member, List<Finding> findings, List<Expiry> certifica
             JsonObject all = JsonParser.parseString(text).getAsJsonObject();
             return Optional
                     .of(new Report(Long.parseUnsignedLong(field(all, "id").getAsString(), 16),
-                            objects(all, "health").map(Report::finding).toList(),
+                            lineage(all), objects(all, "health").map(Report::finding).toList(),
                             objects(all, "certificates").map(Report::expiry).toList()));
         } catch (JsonParseException | IllegalStateException | UnsupportedOperationException
-                | NumberFormatException | DateTimeParseException malformed) {
+                | IllegalArgumentException | DateTimeParseException malformed) {
             return Optional.empty();
         }
+    }
+
+    private static Lineage lineage(JsonObject json) {
+        if (!json.has("origin")) {
+            return Lineage.UNKNOWN;
+        }
+        Bytes origin = Bytes.wrap(HexFormat.of().parseHex(field(json, "origin").getAsString()));
+        return new Lineage(Origin.decode(origin).orElse(Origin.UNDECIDED),
+                Long.parseUnsignedLong(field(json, "standbyOf").getAsString(), 16));
     }
 
     private static Finding finding(JsonObject json) {

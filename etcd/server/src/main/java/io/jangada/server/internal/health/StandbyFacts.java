@@ -10,11 +10,13 @@ import java.util.Optional;
 /**
  * What {@code jangada migrate} has stored in a member's cluster. Immutable.
  *
+ * @param source the ID of the cluster that this standby follows; 0 for any other cluster
  * @param lag the time since the standby last had all revisions of its source; zero for any other cluster, and empty if it is unknown
  * @param hasEtcdGuard whether the roles came from an etcd that followed, by a restore or an import
  */
-public record StandbyFacts(Optional<Duration> lag, boolean hasEtcdGuard) {
-    static final StandbyFacts NONE = new StandbyFacts(Optional.of(Duration.ZERO), false);
+public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdGuard) {
+
+    static final StandbyFacts NONE = new StandbyFacts(0, Optional.of(Duration.ZERO), false);
     private static final Duration LAG_MAX = Duration.ofMinutes(1);
     private static final String START = "Start jangada migrate follow, or read its output.";
 

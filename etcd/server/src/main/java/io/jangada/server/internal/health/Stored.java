@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.health;
 
+import io.jangada.api.internal.StandbyRecord;
 import io.jangada.mvcc.ReadView;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.apply.Members;
@@ -72,9 +73,9 @@ record Stored(StoreFacts store, StandbyFacts standby, boolean isLearner, List<Di
 
     private static StandbyFacts standby(LocalMember member) {
         try (ReadView view = member.store().view()) {
-            return new StandbyFacts(
-                    StandbyFacts.lag(StoredStandby.of(member.store()),
-                            InstantSource.system().instant()),
+            StandbyRecord record = StoredStandby.of(member.store());
+            return new StandbyFacts(record.getSource(),
+                    StandbyFacts.lag(record, InstantSource.system().instant()),
                     AuthStore.hasRoleWithPrefix(view, StoredStandby.ETCD_MARK));
         }
     }

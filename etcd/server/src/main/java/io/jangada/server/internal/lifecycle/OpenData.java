@@ -24,6 +24,7 @@ import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.ScriptMessages;
 import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.directory.EmptyState;
+import io.jangada.server.internal.directory.Origin;
 import io.jangada.server.internal.directory.Quarantine;
 import io.jangada.server.internal.directory.StoredMember;
 import io.jangada.server.internal.ports.Descriptors;
@@ -50,6 +51,8 @@ final class OpenData {
 
     private final SharedParts shared;
     private final ServerConfig config;
+    private final TcpInquiry inquiry;
+    private final DataDirectory data;
     private final DataDirectory.Identity identity;
     private final Path directory;
     private final Quarantine quarantine;
@@ -69,7 +72,8 @@ final class OpenData {
             throws StartException, IOException {
         this.shared = shared;
         config = shared.config();
-        DataDirectory data = openDirectory(shared, peerOptions);
+        inquiry = new TcpInquiry(peerOptions, TcpLimits.DEFAULTS, shared.threads().peerRuntime());
+        data = openDirectory(shared, inquiry);
         identity = data.identity();
         directory = config.dataDir().resolve("member");
         quarantine = new Quarantine(directory, config.walDir());
@@ -80,16 +84,15 @@ final class OpenData {
         store = openState();
         peerUrls = repair.peerUrls();
         beganEmpty = isEmpty();
-        host = openLog(wires.apply(network(data, peerOptions)));
+        host = openLog(wires.apply(network(peerOptions)));
     }
 
-    private static DataDirectory openDirectory(SharedParts shared, TcpOptions peerOptions)
+    private static DataDirectory openDirectory(SharedParts shared, TcpInquiry inquiry)
             throws StartException, IOException {
         ServerConfig config = shared.config();
         EtcdImport.run(config);
         DataDirectory.makeWalDirectory(config.walDir(), config.dataDir());
-        FirstStart first = new FirstStart(config,
-                new TcpInquiry(peerOptions, TcpLimits.DEFAULTS, shared.threads().peerRuntime()));
+        FirstStart first = new FirstStart(config, inquiry);
         DataDirectory data = shared.teardown().ownData(DataDirectory.open(config.dataDir(), first));
         ForcedCluster.resume(config, data);
         return data;
@@ -134,7 +137,7 @@ final class OpenData {
                         limits.sizeStepBytes()));
     }
 
-    private Network network(DataDirectory data, TcpOptions peerOptions) throws IOException {
+    private Network network(TcpOptions peerOptions) throws IOException {
         return new TcpNetwork(new TcpIdentity(identity.clusterId(), identity.memberId()),
                 config.listenPeerUrls().stream().map(ServerUrl::address).toList(),
                 peerOptions.withAdmission(new PeerPort(new OriginKeeper(data, new SecureRandom()),
@@ -181,6 +184,15 @@ final class OpenData {
 
     DataDirectory.Identity identity() {
         return identity;
+    }
+
+    /** The current origin, which the member may have learned since its start. Any thread. */
+    Origin origin() {
+        return data.identity().origin();
+    }
+
+    TcpInquiry inquiry() {
+        return inquiry;
     }
 
     StateRepair repair() {

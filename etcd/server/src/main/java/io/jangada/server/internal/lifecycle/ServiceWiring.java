@@ -1,14 +1,20 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import io.jangada.network.HostPort;
 import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.calls.internal.LazyMember;
 import io.jangada.server.cluster.ClusterChanges;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.ServerUrl;
 import io.jangada.server.console.Console;
+import io.jangada.server.internal.directory.DataDirectory;
+import io.jangada.server.internal.directory.Origin;
 import io.jangada.server.internal.health.Checkup;
+import io.jangada.server.internal.health.FormerPeers;
 import io.jangada.server.internal.health.ReportService;
 import io.jangada.server.internal.health.StandbyFacts;
 import io.jangada.server.internal.load.RecentClients;
@@ -21,6 +27,10 @@ import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.Traces;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The fourth step of a start: the answers to other members' questions, and the parts of the clients' services. For the starting thread. */
 record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
@@ -59,10 +69,13 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         RecentClients clients = new RecentClients(shared.scheduler()::clients,
                 group.member()::nanos);
         Checkup checkup = Checkup.start(group.member(), group.data().host(), shared.tls().opened(),
-                shared.threads().background(), shared.scheduler(), clients);
+                shared.threads().background(), shared.scheduler(), clients, watchFormerPeers());
         ReportService reports = new ReportService(checkup, clients,
                 () -> shared.auth().state().enabled());
         shared.metrics().attachHealth(() -> checkup.latest().gauges());
+        shared.metrics().attachOrigin(group.data().identity().clusterId(),
+                () -> Optional.of(group.data().origin()).filter(origin -> !origin.isUndecided())
+                        .map(Origin::toString));
         shared.metrics().attachStandby(() -> StandbyFacts.lag(shared.standbyGuard().record(),
                 InstantSource.system().instant()));
         shared.metrics().attachLoad(shared.scheduler()::load);
@@ -70,5 +83,34 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         ports.console().showHealth(() -> checkup.latest().json());
         ports.site().showFindings(reports::forAnyone);
         return reports;
+    }
+
+    /* An inquiry blocks while it looks up a name, so it begins on a background thread. */
+    private FormerPeers watchFormerPeers() {
+        OpenData data = group.data();
+        FormerPeers peers = new FormerPeers(group.member().loop(), data.identity().clusterId(),
+                data::origin,
+                address -> CompletableFuture.completedFuture(address).thenComposeAsync(
+                        at -> data.inquiry().askWithCredential(at, DataDirectory.GROUP),
+                        shared.threads().background()));
+        peers.watch(initialAddresses());
+        return peers;
+    }
+
+    /** The peer addresses from the member's first start, and from {@code --initial-cluster}. */
+    private List<HostPort> initialAddresses() {
+        return Stream.concat(
+                group.data().identity().peerUrls().values().stream().flatMap(List::stream)
+                        .flatMap(ServiceWiring::parsed),
+                shared.config().initialCluster().values().stream().flatMap(List::stream))
+                .map(ServerUrl::address).distinct().toList();
+    }
+
+    private static Stream<ServerUrl> parsed(String url) {
+        try {
+            return Stream.of(ServerUrl.parse("identity", url));
+        } catch (ConfigException malformed) {
+            return Stream.empty(); // No member can run there.
+        }
     }
 }

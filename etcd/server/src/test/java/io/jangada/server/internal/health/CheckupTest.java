@@ -27,7 +27,7 @@ class CheckupTest {
         member.store = stored.store();
         return member.facts();
     }, new PeerTrials(loop, List::of, peer -> new CompletableFuture<>()),
-            new Report(1, List.of(), List.of()));
+            Report.empty(1));
 
     private Report readAtOnce() {
         CompletableFuture<Report> report = checkup.fresh();

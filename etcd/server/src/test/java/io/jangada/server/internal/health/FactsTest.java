@@ -7,6 +7,7 @@ import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.network.tls.KnownCertificate;
 import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.internal.directory.Origin;
 import io.jangada.server.internal.health.QuorumFacts.Split;
 import io.jangada.server.internal.health.QuorumFacts.Vote;
 import java.io.IOException;
@@ -96,6 +97,15 @@ class FactsTest {
         assertThat(advice()).contains("firewall");
         member.peers = List.of(new PeerFacts("m2", "the other end does not speak TLS", 3));
         assertThat(advice()).contains("https");
+    }
+
+    @Test
+    void peerOfAnotherOriginIsASplitBrain() {
+        var refused = (Origin.Refused) Origin.PLAIN.forced(5).meet(1, 2, Origin.PLAIN.forced(6), 0);
+        member.peers = List.of(new PeerFacts("m2", refused.reason(), 3));
+
+        assertThat(found()).contains(
+                "problem origin: split brain: two origins under one cluster ID: m1 and m2 refuse each other");
     }
 
     /* Another test finds the words of that page in the code that logs them. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.network.tls.KnownCertificate;
 import io.jangada.raftnode.RaftHost;
+import io.jangada.server.internal.directory.Origin;
 import io.jangada.server.internal.health.QuorumFacts.Split;
 import io.jangada.server.internal.health.QuorumFacts.Vote;
 import io.jangada.server.internal.scheduler.Lane;
@@ -26,6 +27,8 @@ class HealthReportTest {
     private static Report troubled() {
         Observed member = new Observed();
         member.peers = List.of(new PeerFacts("m2", "refused by 10.0.0.2", 3));
+        member.origin = new OriginFacts(Origin.PLAIN.forced(5), Map.of());
+        member.standby = new StandbyFacts(-7, Optional.of(Duration.ZERO), false);
         member.tls = List.of(new TlsFacts("clients",
                 List.of(Observed.own("CN=a", -1), Observed.authority("CN=a", 1)), ""));
         return member.facts().judge();
@@ -55,7 +58,7 @@ class HealthReportTest {
         Report levels = troubled().levelsOnly();
         assertThat(levels.gauges()).isEqualTo(troubled().gauges());
         assertThat(levels.json().toString()).doesNotContain("m1", "m2", "10.0.0.2", "pem", "CN=",
-                "2030");
+                "2030", "origin", "standbyOf");
     }
 
     /* The other half is for the rest of the console's figures. */
@@ -67,6 +70,8 @@ class HealthReportTest {
         member.quorum = new QuorumFacts(Optional.of(Duration.ofDays(1)), 99, 99, 99, Vote.LOST_DATA,
                 Split.NONE);
         member.peers = Collections.nCopies(99, new PeerFacts(name, name, 1));
+        member.origin = new OriginFacts(Origin.PLAIN.forced(5), IntStream.range(0, 99).boxed()
+                .collect(Collectors.toMap(i -> name + i, i -> Origin.PLAIN)));
         member.lag = new LagFacts(0, Duration.ZERO, true,
                 IntStream.range(0, 99).boxed()
                         .collect(Collectors.toMap(i -> name + i, i -> 9_999L)));

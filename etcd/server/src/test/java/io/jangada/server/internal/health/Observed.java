@@ -4,6 +4,7 @@ package io.jangada.server.internal.health;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.network.tls.KnownCertificate;
+import io.jangada.server.internal.directory.Origin;
 import io.jangada.server.internal.health.QuorumFacts.Split;
 import io.jangada.server.internal.health.QuorumFacts.Vote;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ final class Observed {
 
     String name = "m1";
     QuorumFacts quorum = new QuorumFacts(Optional.empty(), 3, 3, 4, Vote.VOTES, Split.NONE);
+    OriginFacts origin = new OriginFacts(Origin.PLAIN, Map.of());
     List<PeerFacts> peers = List.of(new PeerFacts("m2", "", 3), new PeerFacts("m3", "", 0));
     LagFacts lag = new LagFacts(5_000, Duration.ofMillis(4_999), false, Map.of("m2", 5_000L));
     DiskFacts disk = new DiskFacts(false, List.of(), Duration.ZERO, Duration.ZERO, false,
@@ -31,7 +33,8 @@ final class Observed {
     LoadFacts load = new LoadFacts(List.of(), List.of(), false, Optional.empty());
 
     Facts facts() {
-        return new Facts(1, name, 3, Duration.ofSeconds(1), NOW, quorum, peers, lag, disk, store,
+        return new Facts(1, name, 3, Duration.ofSeconds(1), NOW, quorum, origin, peers, lag, disk,
+                store,
                 standby,
                 tls, pause, load);
     }

@@ -46,7 +46,8 @@ class StandbyFactsTest {
 
     private static Report judge(StandbyRecord.Builder record) {
         Observed member = new Observed();
-        member.standby = new StandbyFacts(StandbyFacts.lag(record.build(), Observed.NOW), false);
+        member.standby = new StandbyFacts(record.getSource(),
+                StandbyFacts.lag(record.build(), Observed.NOW), false);
         return member.facts().judge();
     }
 }
