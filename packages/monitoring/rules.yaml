@@ -51,6 +51,19 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} knows no leader. Run jangada doctor."
+      # Split brain. Only Prometheus may reach both sides. After an election, two leaders can appear for one scrape interval.
+      - alert: JangadaTwoLeaders
+        expr: count by (job) (max by (job, instance) (etcd_server_is_leader{job=~".*jangada.*"}) == 1) > 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Split brain: {{ $labels.job }} has {{ $value }} leaders. Run jangada doctor with the endpoints of all members."
+      - alert: JangadaTwoOrigins
+        expr: count by (job, cluster_id) (count by (job, cluster_id, origin) (jangada_server_origin{job=~".*jangada.*"})) > 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Split brain: only some members of {{ $labels.job }} were restored or forced. Run jangada doctor with the endpoints of all members."
       - alert: JangadaManyElections
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*jangada.*"}[15m])) > 4
         for: 5m

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class TroubleshootingRowsTest {
     private static final List<Class<?>> SCENARIOS = List.of(RowsOfStartsIT.class,
             RowsOfImportsIT.class, RowsOfPeersIT.class, RowsOfVotesIT.class, RowsOfDisksIT.class,
-            RowsOfDamageIT.class, RowsOfClientsIT.class);
+            RowsOfDamageIT.class, RowsOfClientsIT.class, RowsOfSplitsIT.class);
 
     private static List<String> broughtAbout() {
         return SCENARIOS.stream().flatMap(type -> Stream.of(type.getDeclaredMethods()))

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
     "Diagnose a cluster, or a member before it starts, and suggest fixes.",
     "",
     "jangada doctor               the cluster: quorum, peers, lag, disks, space, alarms,",
-    "                             certificates, pauses, versions, load, clocks",
+    "                             certificates, pauses, versions, load, clocks, split brain, standby",
     "jangada doctor server FLAGS  this machine, for a member with these flags and variables:",
     "                             data, disk, clock, open files, ports, names, certificates, cluster",
     "",

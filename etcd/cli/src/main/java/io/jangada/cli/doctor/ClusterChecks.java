@@ -21,12 +21,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Reports on a running cluster. It shows each member's judgement of itself, and adds what only a client can see: who answers, whether a read
- * and a write pass, and whether clusters, API versions and clocks agree. To a member that does not judge itself, it applies the members' own
+ * and a write pass, and whether clusters, origins, leaders, API versions and clocks agree. To a member that does not judge itself, it applies the members' own
  * rules, as far as a status has the facts. Immutable.
  *
  * @param survey what the members have said
@@ -55,21 +56,62 @@ public record ClusterChecks(Survey survey) {
                             + " one has your data. Then stop the others, move their directories away, and add them"
                             + " with jangada member add.")));
         }
+        List<Finding> split = splitBrain();
+        return new Findings(split.isEmpty() ? ofOneCluster() : withOtherProblems(split));
+    }
+
+    /** One finding for each leader too many, and one for the origins. */
+    private List<Finding> splitBrain() {
+        Map<Long, Finding> byLeader = new TreeMap<>();
+        survey.disputes().stream().filter(Dispute::isProven).forEach(
+                one -> byLeader.putIfAbsent(one.behind().status().getLeader(), one.finding()));
+        return Stream.concat(byLeader.values().stream(), Sides.twoOrigins(survey).stream())
+                .toList();
+    }
+
+    /* Good news and warnings assume one cluster. Their advice could reconnect or empty a member before the operator has chosen a side. */
+    private List<Finding> withOtherProblems(List<Finding> split) {
+        Predicate<Finding> isOfOrigin = one -> one.check().equals(Check.ORIGIN.label());
+        List<Finding> others = new ArrayList<>(judgements());
+        others.removeIf(one -> one.level() != Finding.Level.PROBLEM);
+        if (split.stream().anyMatch(isOfOrigin)) {
+            others.removeIf(isOfOrigin);
+        }
+        return Stream.concat(split.stream(), others.stream()).distinct().toList();
+    }
+
+    private List<Finding> ofOneCluster() {
         List<Finding> found = new ArrayList<>(survey.members().isEmpty() ? endpoints() : members());
         found.addAll(service());
-        reports()
-                .forEach(report -> report.findings().stream().map(Finding::of).forEach(found::add));
+        survey.disputes().forEach(dispute -> found.add(dispute.finding()));
+        found.addAll(standby());
+        found.addAll(judgements());
         found.addAll(byStatus());
         found.addAll(versions());
         found.addAll(clocks());
         Set<String> checked = found.stream().map(Finding::check).collect(Collectors.toSet());
         goodNews().stream().filter(one -> !checked.contains(one.check())).forEach(found::add);
         found.addAll(unjudged());
-        return new Findings(found.stream().distinct().sorted(Comparator
+        return found.stream().distinct().sorted(Comparator
                 .comparingInt(one -> ORDER.contains(one.check())
                         ? ORDER.indexOf(one.check())
                         : ORDER.size()))
-                .toList());
+                .toList();
+    }
+
+    private List<Finding> judgements() {
+        return reports().stream().flatMap(report -> report.findings().stream()).map(Finding::of)
+                .toList();
+    }
+
+    /* No member warns of this, or the alert on warnings would fire for each healthy standby. */
+    private List<Finding> standby() {
+        return survey.source() == 0
+                ? List.of()
+                : List.of(Finding.warning(Check.STANDBY.label(),
+                        "the cluster is a standby of cluster " + GoText.id(survey.source())
+                                + ", and refuses all writes",
+                        "Send writes to that cluster. To open this one instead: jangada migrate switch"));
     }
 
     private List<Report> reports() {
@@ -104,10 +146,21 @@ public record ClusterChecks(Survey survey) {
     }
 
     private List<Finding> members() {
-        return survey.members().stream()
+        List<Finding> absent = survey.members().stream()
                 .filter(member -> survey.seen().stream()
                         .noneMatch(one -> one.id() == member.getID()))
                 .map(this::absent).toList();
+        return absent.isEmpty() ? strangers() : absent;
+    }
+
+    /* All members answer, so a silent endpoint may belong to the other side of a split brain. */
+    private List<Finding> strangers() {
+        Map<String, Silent> unlisted = new TreeMap<>(survey.silent());
+        survey.members().forEach(member -> member.getClientURLsList().forEach(unlisted::remove));
+        return unlisted.values().stream().map(one -> Finding.warning("members",
+                "an endpoint outside the list of members does not answer: " + one.why(),
+                "Correct --endpoints. If a former member was there, make sure that it has stopped."))
+                .toList();
     }
 
     /* Without a majority, the absent member may have the only copy of the latest writes. So only a cluster that serves can spare it. */
@@ -250,7 +303,7 @@ public record ClusterChecks(Survey survey) {
     }
 
     private Map<String, List<String>> namesBy(Function<StatusResponse, String> property) {
-        return survey.seen().stream()
+        return survey.answers().stream()
                 .collect(Collectors.groupingBy(one -> property.apply(one.status()),
                         TreeMap::new,
                         Collectors.mapping(one -> name(one.id()), Collectors.toList())));

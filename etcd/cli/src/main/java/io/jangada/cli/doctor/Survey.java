@@ -8,6 +8,7 @@ import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.server.internal.health.Report;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,15 +16,18 @@ import java.util.Optional;
 /**
  * What a running cluster says of itself. It may be etcd or Jangada. Immutable.
  *
- * @param seen the members that have told their status, each once, the leader first
+ * @param answers the endpoints that have told their status, the leader first. In a split brain, two processes may have one member ID
  * @param silent the endpoints that have not, by endpoint
  * @param members the membership; empty if no member has told it
  * @param refusal why a linearizable read has failed; empty if it has not
  * @param writeRefusal why the list of alarms, which goes through the log, was refused; empty if it was not, or if the read has failed
  * @param alarms the raised alarms, from that list and from the members' status
+ * @param disputes the members that follow different leaders
+ * @param source the ID of the cluster that this one follows as a standby; otherwise 0
  */
-public record Survey(List<Seen> seen, Map<String, Silent> silent, List<Member> members,
-        String refusal, String writeRefusal, List<AlarmMember> alarms) {
+public record Survey(List<Seen> answers, Map<String, Silent> silent, List<Member> members,
+        String refusal, String writeRefusal, List<AlarmMember> alarms, List<Dispute> disputes,
+        long source) {
 
     /**
      * A member that has told its status.
@@ -51,10 +55,18 @@ public record Survey(List<Seen> seen, Map<String, Silent> silent, List<Member> m
 
     /** Copies the collections. */
     public Survey {
-        seen = List.copyOf(seen);
+        answers = List.copyOf(answers);
         silent = Map.copyOf(silent);
         members = List.copyOf(members);
         alarms = List.copyOf(alarms);
+        disputes = List.copyOf(disputes);
+    }
+
+    /** The first answer of each member. */
+    public List<Seen> seen() {
+        Map<Long, Seen> byId = new LinkedHashMap<>();
+        answers.forEach(one -> byId.putIfAbsent(one.id(), one));
+        return List.copyOf(byId.values());
     }
 
     /**

@@ -14,12 +14,15 @@ import io.jangada.api.etcd.MemberListRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
+import io.jangada.api.internal.StandbyGrpc;
+import io.jangada.api.internal.StandbyQuery;
 import io.jangada.cli.doctor.Survey.Seen;
 import io.jangada.cli.doctor.Survey.Silent;
 import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.client.Refusals;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.health.Report;
+import io.jangada.server.internal.health.Report.Lineage;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.Trace;
 import java.math.BigInteger;
@@ -33,13 +36,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the calls of one {@link Survey}, with one connection and one log-in for each endpoint. Used by one thread; blocks. */
-final class Surveyor implements AutoCloseable {
+final class Surveyor implements LeaderComparison.Calls, AutoCloseable {
     private static final RangeRequest ANY_KEY = RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("health")).build();
     /** An alarm among the errors of a status (etcd: maintenanceServer.Status). The ID is left out if it is 0. */
@@ -48,7 +52,7 @@ final class Surveyor implements AutoCloseable {
 
     private final EtcdClient etcd;
     private final Map<String, EtcdClient> clients = new HashMap<>();
-    private final Map<Long, Seen> seen = new LinkedHashMap<>();
+    private final Map<String, Seen> seen = new LinkedHashMap<>();
     private final Map<String, Silent> silent = new LinkedHashMap<>();
     private final Set<AlarmMember> alarms = new LinkedHashSet<>();
 
@@ -61,7 +65,8 @@ final class Surveyor implements AutoCloseable {
         List<Member> members = members();
         for (Member member : members) {
             for (String url : member.getClientURLsList()) {
-                if (!seen.containsKey(member.getID()) && !silent.containsKey(url)) {
+                if (seen.values().stream().noneMatch(one -> one.id() == member.getID())
+                        && !silent.containsKey(url)) {
                     ask(url);
                 }
             }
@@ -76,9 +81,10 @@ final class Surveyor implements AutoCloseable {
         seen.clear();
         answering.forEach(this::ask);
         seen.values().forEach(one -> alarms.addAll(alarms(one.status())));
-        return new Survey(seen.values().stream().map(this::withReport).toList(), silent, members,
-                refusal,
-                writeRefusal, List.copyOf(alarms));
+        List<Dispute> disputes = new LeaderComparison(this).disputes(List.copyOf(seen.values()));
+        List<Seen> answers = seen.values().stream().map(this::withReport).toList();
+        return new Survey(answers, silent, members, refusal, writeRefusal, List.copyOf(alarms),
+                disputes, answers.isEmpty() ? 0 : source(answers.getFirst()));
     }
 
     private EtcdClient client(String endpoint) {
@@ -95,8 +101,7 @@ final class Surveyor implements AutoCloseable {
             return;
         }
         try {
-            Seen member = status(one, endpoint);
-            seen.putIfAbsent(member.id(), member);
+            seen.put(endpoint, status(one, endpoint));
         } catch (StatusRuntimeException refused) {
             silent.put(endpoint, new Silent(one.unreachable().stream().findFirst()
                     .orElse(endpoint + ": " + Refusals.text(refused.getStatus())),
@@ -124,11 +129,12 @@ final class Surveyor implements AutoCloseable {
                 Optional.empty());
     }
 
-    /** The endpoints, by how likely they are to serve: the leader, the voters that know one, the rest. */
+    /** The endpoints, by how likely they are to serve: the newest leader, the voters that know one, the rest. */
     private List<String> leaderFirst() {
         return seen.values().stream()
                 .sorted(Comparator.comparing((Seen one) -> one.status().getIsLearner())
                         .thenComparing(one -> one.status().getLeader() == 0)
+                        .thenComparingLong(one -> -one.status().getRaftTerm())
                         .thenComparing(one -> one.status().getLeader() != one.id()))
                 .map(Seen::endpoint).toList();
     }
@@ -155,6 +161,54 @@ final class Surveyor implements AutoCloseable {
             return isAway(refused.getStatus()) && !isOfLearner(refused)
                     ? Refusals.text(refused.getStatus())
                     : "";
+        }
+    }
+
+    /* Behind a proxy, another member may answer each call. */
+    @Override
+    public Optional<Seen> again(Seen member) {
+        try {
+            return Optional.of(status(client(member.endpoint()), member.endpoint()))
+                    .filter(now -> now.id() == member.id());
+        } catch (StatusRuntimeException refused) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean reads(Seen member) {
+        try {
+            return client(member.endpoint()).kv().range(ANY_KEY).getHeader()
+                    .getMemberId() == member.id();
+        } catch (StatusRuntimeException refused) {
+            return refused.getStatus().getCode() == Status.Code.PERMISSION_DENIED
+                    && readsMembers(member);
+        }
+    }
+
+    /* Any user may list the members. etcd 3.4 ignores the flag, but it denies a range only after a quorum has confirmed the read. */
+    private boolean readsMembers(Seen member) {
+        try {
+            return client(member.endpoint()).cluster()
+                    .memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
+                    .getHeader().getMemberId() == member.id();
+        } catch (StatusRuntimeException refused) {
+            return false;
+        }
+    }
+
+    /** The cluster that {@code member} follows as a standby; otherwise 0. Up to 0.5.0, a member tells that only to the role root. */
+    private long source(Seen member) {
+        Lineage told = member.report().map(Report::lineage).orElse(Lineage.UNKNOWN);
+        if (!told.equals(Lineage.UNKNOWN) || member.status().getLeader() == 0) {
+            return told.source();
+        }
+        try {
+            return StandbyGrpc.newBlockingStub(client(member.endpoint()).channel())
+                    .withDeadlineAfter(etcd.requestTimeoutMillis(), TimeUnit.MILLISECONDS)
+                    .get(StandbyQuery.getDefaultInstance()).getRecord().getSource();
+        } catch (StatusRuntimeException refused) {
+            return 0;
         }
     }
 

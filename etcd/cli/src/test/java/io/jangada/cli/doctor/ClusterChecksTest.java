@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.api.etcd.StatusResponse;
+import io.jangada.server.internal.directory.Origin;
 import io.jangada.server.internal.health.Report;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +43,7 @@ class ClusterChecksTest {
                 third.isEmpty()
                         ? Map.of("url3", new Survey.Silent("refused", false, Optional.empty()))
                         : Map.of(),
-                MEMBERS, refusal, "", List.of());
+                MEMBERS, refusal, "", List.of(), List.of(), 0);
         List<Finding> faults = new ClusterChecks(survey).findings().all().stream()
                 .filter(one -> one.level() != Finding.Level.OK).toList();
         assertThat(faults).noneMatch(one -> one.advice().isEmpty());
@@ -69,7 +70,8 @@ class ClusterChecksTest {
             String refusal,
             String writeRefusal) {
         return new ClusterChecks(
-                new Survey(seen, Map.of(), members, refusal, writeRefusal, List.of())).findings()
+                new Survey(seen, Map.of(), members, refusal, writeRefusal, List.of(), List.of(), 0))
+                .findings()
                 .all();
     }
 
@@ -125,6 +127,37 @@ class ClusterChecksTest {
         assertThat(found).extracting(Finding::check).doesNotContain("disk", "fsync");
         assertThat(found.getLast().fact()).contains("of m3 are not checked");
         assertThat(new Findings(found).exitCode()).isZero();
+    }
+
+    private static Survey.Seen of(Origin origin, long id, String endpoint) {
+        return new Survey.Seen(endpoint, status(id).build(), Optional.empty(),
+                Optional.of(new Report(id, new Report.Lineage(origin, 0), List.of(), List.of())));
+    }
+
+    @Test
+    void twoOriginsOfOneMemberIdAreAProblemWithoutGoodNews() {
+        List<Finding> found = report(List.of(of(Origin.PLAIN, 1, "a"),
+                of(Origin.PLAIN.forced(5), 1, "b"), of(Origin.PLAIN, 2, "c")), MEMBERS, "", "");
+
+        assertThat(found).singleElement().asString().contains("PROBLEM",
+                "one cluster at a, c was not restored; another cluster at b was begun by --force-new-cluster (5)");
+    }
+
+    @Test
+    void memberThatTellsNoOriginContradictsNone() {
+        assertThat(report(List.of(of(Origin.PLAIN.forced(5), 1, "a"), judging(status(2), ""),
+                of(Origin.UNDECIDED, 3, "c")), MEMBERS, "", ""))
+                .allMatch(one -> one.level() == Finding.Level.OK);
+    }
+
+    @Test
+    void silentEndpointOutsideTheMembershipIsAWarning() {
+        Survey survey = new Survey(List.of(judging(status(1), "")),
+                Map.of("url2", new Survey.Silent("url2: refused", true, Optional.empty())),
+                MEMBERS.subList(0, 1), "", "", List.of(), List.of(), 0);
+
+        assertThat(new ClusterChecks(survey).findings().all().getFirst()).asString()
+                .contains("WARNING", "outside the list of members", "url2: refused");
     }
 
     @Test
