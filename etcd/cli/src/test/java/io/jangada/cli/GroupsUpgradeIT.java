@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 class GroupsUpgradeIT {
     private static final int HOST_COUNT = 3;
+    private static final String VOTES_AGAIN = "member has caught up and votes again";
 
     private final List<String> addresses = new ArrayList<>();
     private final Map<Integer, Process> hosts = new TreeMap<>();
@@ -52,13 +53,13 @@ class GroupsUpgradeIT {
         // Old and new leaders repair a new host, which then rolls back.
         restart(1, THIS_BUILD);
         replaceDisk(2, THIS_BUILD);
-        restart(2, earlier);
+        rollBackRepaired(2, earlier);
         restart(3, THIS_BUILD);
 
         // New hosts repair a new one, which then rolls back.
         restart(2, THIS_BUILD);
         replaceDisk(2, THIS_BUILD);
-        restart(2, earlier);
+        rollBackRepaired(2, earlier);
         restart(1, earlier);
 
         // Old and new leaders repair an old host.
@@ -97,14 +98,30 @@ class GroupsUpgradeIT {
         writeAndSleep();
     }
 
-    /** The host keeps its directory. Meanwhile, each write needs both other hosts. */
+    /** The host keeps its directory. */
     private void restart(int id, Release release) throws Exception {
+        stop(id);
+        start(id, release);
+        writeAndSleep();
+    }
+
+    /* Another repair would hide that the release cannot use the directory. */
+    private void rollBackRepaired(int id, Release earlier) throws Exception {
+        stop(id);
+        String before = Files.readString(log(id));
+        assertThat(before).contains(VOTES_AGAIN);
+        start(id, earlier);
+        writeAndSleep();
+        assertThat(Files.readString(log(id)).substring(before.length()))
+                .doesNotContain(VOTES_AGAIN);
+    }
+
+    /** Stops the host cleanly. The following writes need both other hosts. */
+    private void stop(int id) throws Exception {
         Process old = requireNonNull(hosts.remove(id));
         old.getOutputStream().close();
         assertThat(old.waitFor()).isZero();
         write();
-        start(id, release);
-        writeAndSleep();
     }
 
     /** The host dies in its sleep, and starts with an empty directory. */
@@ -130,8 +147,12 @@ class GroupsUpgradeIT {
                 "-Xlog:disable", LoggedProcess.JAVA_OPTIONS, "-XX:+UseSerialGC", "-cp",
                 path.toString(), GroupsProgram.class.getName(),
                 folder.resolve("host" + id).toString(), Integer.toString(id));
-        hosts.put(id, new LoggedProcess(folder.resolve(id + ".log")).pipeOutput()
+        hosts.put(id, new LoggedProcess(log(id)).pipeOutput()
                 .start(program, addresses).process());
+    }
+
+    private Path log(int id) {
+        return folder.resolve(id + ".log");
     }
 
     /** Each host writes a word to each group. */
