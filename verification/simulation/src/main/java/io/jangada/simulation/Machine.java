@@ -59,7 +59,7 @@ final class Machine {
     private MemoryDisk disk = MemoryDisk.withWindowsRules();
     private @Nullable Running process;
     private boolean isStalled;
-    private long membershipCount;
+    private int changesUntilBlocked;
 
     Machine(long id, int serial, Testbed bed, Links links) {
         this.id = id;
@@ -82,11 +82,6 @@ final class Machine {
     /** Whether all threads run, so that a blocking call returns. */
     boolean works() {
         return isUp() && !isStalled;
-    }
-
-    /** How often any group has applied or restored a membership here. */
-    long membershipCount() {
-        return membershipCount;
     }
 
     RaftHost host() {
@@ -143,6 +138,11 @@ final class Machine {
         isStalled = true;
     }
 
+    /** Blocks the apply thread after it has applied or restored {@code count} more memberships. 0 cancels that. */
+    void blockApplyThreadAfter(int count) {
+        changesUntilBlocked = count;
+    }
+
     void resume() {
         if (isStalled) {
             bed.tell(this + " resumes");
@@ -165,8 +165,10 @@ final class Machine {
 
             @Override
             public void membershipChanged(ConfState confState, Optional<ConfChange> change) {
-                membershipCount++;
                 bed.tell(name + (change.isPresent() ? " applies " : " restores ") + confState);
+                if (--changesUntilBlocked == 0) {
+                    blockApplyThread();
+                }
             }
 
             @Override

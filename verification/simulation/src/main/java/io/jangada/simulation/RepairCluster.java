@@ -74,6 +74,12 @@ final class RepairCluster {
         }
     }
 
+    /** Cuts the link between {@code host} and one other host that has a group. */
+    void cutLink(RepairHost host) {
+        bed.chance.shuffled(hosts).stream().filter(other -> other != host && !other.groups().isEmpty()).findFirst()
+                .ifPresent(other -> links.cutLink(host.id, other.id));
+    }
+
     /** The running members of {@code group}. */
     List<Machine.Started> members(RepairGroup group) {
         return hosts.stream().flatMap(host -> host.member(group).stream()).toList();

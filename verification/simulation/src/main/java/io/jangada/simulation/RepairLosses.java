@@ -3,6 +3,7 @@ package io.jangada.simulation;
 
 import io.jangada.raftnode.GroupProblem;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  */
 final class RepairLosses {
     private static final int VOTERS_MIN = 3;
+    private static final List<Duration> MOUNT_DELAYS = List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(5));
 
     private final RepairCluster cluster;
     private final RepairChecks checks;
@@ -31,6 +33,9 @@ final class RepairLosses {
     /** Gives the host's address to a machine with an empty disk. The old machine crashes, freezes or keeps running. */
     void replace(RepairHost host) throws IOException {
         if (prepare(host)) {
+            if (chance.once(4)) { // One peer may learn of the new machine only from the log.
+                cluster.cutLink(host);
+            }
             switchTo(host, host.emptyMachine());
         }
     }
@@ -39,6 +44,7 @@ final class RepairLosses {
     void undoReplacement(RepairHost host) throws IOException {
         if (host.replaced().isPresent() && prepare(host)) {
             switchTo(host, host.replaced().orElseThrow());
+            cluster.links.restoreLink();
         }
     }
 
@@ -84,14 +90,14 @@ final class RepairLosses {
         cluster.pass(RepairCluster.REPORTED);
     }
 
-    /** Starts the host on an empty directory, and after {@code meanwhile} on its own. A second host may do the same. */
-    void mountDirectoryLate(RepairHost host, Step meanwhile) throws IOException {
+    /** Starts the host on an empty directory, and later on its own. A second host may do the same. */
+    void mountDirectoryLate(RepairHost host) throws IOException {
         List<RepairHost> late = crashWithTwin(host);
         for (RepairHost one : late) {
             one.switchTo(one.emptyMachine());
             one.run();
         }
-        meanwhile.make();
+        awaitMount();
         late.forEach(one -> one.machine().crash());
         for (RepairHost one : late) {
             one.switchTo(one.replaced().orElseThrow());
@@ -100,7 +106,7 @@ final class RepairLosses {
     }
 
     /** Like {@link #mountDirectoryLate}, but only the storage of the state machines is missing. */
-    void mountStatesLate(RepairHost host, Step meanwhile) throws IOException {
+    void mountStatesLate(RepairHost host) throws IOException {
         List<RepairHost> late = crashWithTwin(host);
         if (late.size() > 1) { // A leader's snapshot would replace the logs of a majority.
             host.groups().forEach(group -> cluster.hosts(group).forEach(one -> one.machine().crash()));
@@ -112,7 +118,7 @@ final class RepairLosses {
             one.machine().states.clear();
             one.run();
         }
-        meanwhile.make();
+        awaitMount();
         unmounted.forEach((machine, states) -> {
             machine.crash();
             cluster.bed.tell(machine + " has its states again");
@@ -122,6 +128,12 @@ final class RepairLosses {
         for (RepairHost one : late) {
             one.run();
         }
+    }
+
+    private void awaitMount() throws IOException {
+        cluster.pass(chance.oneOf(MOUNT_DELAYS));
+        cluster.groups().forEach(cluster::callLeaders);
+        cluster.pass(RepairCluster.TURN);
     }
 
     /** Crashes {@code host} and perhaps a twin in a whole cluster, if they may start without their data. Returns the crashed hosts. */

@@ -52,7 +52,7 @@ final class RepairRun {
         cluster = new RepairCluster(bed, chance.between(3, HOSTS_MAX));
         checks = new RepairChecks(cluster);
         losses = new RepairLosses(cluster);
-        groupSizes = chance.oneOf(List.of(List.of(3), List.of(3), List.of(1, 3), List.of(1, 1, 3), List.of(1, 2, 3, 4, 5)));
+        groupSizes = chance.oneOf(List.of(List.of(3), List.of(3), List.of(1, 3), List.of(1, 1, 1, 3), List.of(1, 2, 3, 4, 5)));
         focus = cluster.host(1);
         changes = drawChanges();
         steps = drawSteps();
@@ -87,10 +87,10 @@ final class RepairRun {
         for (Step often : List.<Step>of(this::shiftOutage, this::dependOnLaggard, this::dependOnLaggard, this::interruptChange)) {
             drawn.addAll(Collections.nCopies(chance.once(2) ? chance.between(1, WEIGHT_MAX) : 0, often));
         }
-        for (Step seldom : List.<Step>of(this::found, this::restart, this::blockApplyThread, this::cutLink, this::editList, checks::planRecovery, this::transfer,
+        for (Step seldom : List.<Step>of(this::found, this::restart, this::blockApplyThread, () -> cluster.cutLink(victim()), this::editList, checks::planRecovery, this::transfer,
                 this::repeatAddition, () -> losses.replace(victim()),
-                () -> losses.mountDirectoryLate(victim(), this::pause),
-                () -> losses.mountStatesLate(victim(), this::pause))) {
+                () -> losses.mountDirectoryLate(victim()),
+                () -> losses.mountStatesLate(victim()))) {
             drawn.addAll(Collections.nCopies(chance.once(3) ? chance.between(1, 2) : 0, seldom));
         }
         return drawn;
@@ -185,9 +185,10 @@ final class RepairRun {
     private void interruptChange() throws IOException {
         change();
         Machine machine = focus.machine();
-        long count = machine.membershipCount() + chance.between(1, 2);
-        if (bed.time.runUntil(() -> machine.membershipCount() >= count, PAUSE) && machine.works()) {
-            machine.blockApplyThread();
+        machine.blockApplyThreadAfter(chance.between(1, 2));
+        boolean isBlocked = cluster.passUntil(() -> !machine.works(), PAUSE);
+        machine.blockApplyThreadAfter(0);
+        if (isBlocked) {
             pause();
             chance.oneOf(List.<Step>of(this::restart, this::change, this::repeatAddition)).make();
         }
@@ -231,11 +232,6 @@ final class RepairRun {
         } else {
             machine.resume();
         }
-    }
-
-    private void cutLink() {
-        RepairHost one = victim();
-        cluster.links.cutLink(one.id, chance.oneOf(cluster.hosts.stream().filter(other -> other != one).toList()).id);
     }
 
     private void switchMachines() throws IOException {
