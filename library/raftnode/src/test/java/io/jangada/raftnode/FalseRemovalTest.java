@@ -191,6 +191,8 @@ class FalseRemovalTest {
     void formerHostDoesNotJudgeAWipedMember() throws IOException {
         Hosts hosts = withoutThird();
         hosts.done(hosts.node(1, 1).membership().remove(4));
+        hosts.pause();
+        hosts.destroy(1, 4);
         addThirdAgain(hosts);
         hosts.crash(1);
         hosts.crash(2);

@@ -12,6 +12,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.wire.internal.ProtocolVersion;
@@ -196,6 +197,8 @@ class ForwardedChangesTest {
 
         CompletableFuture<ChangeResult> removed = calls.remove(2);
         resumeAppliesSoon(2);
+        hosts.cluster.await(GroupInternals.of(hosts.node(2, 1))::isRemoved, "the old removal");
+        hosts.cluster.stalls.stallApplies(2, true);
         hosts.pause();
 
         assertThat(removed).isNotDone();
