@@ -153,13 +153,7 @@ class ForwardedChangesTest {
         hosts.done(calls.addLearner(member(4)));
         hosts.cluster.stalls.stallApplies(2, true);
         hosts.done(leader().promote(4));
-        List<ConfState> seen = new ArrayList<>();
-        hosts.node(1, 1).addObserver(new RaftObserver() {
-            @Override
-            public void membershipChanged(ConfState next, Optional<ConfChange> change) {
-                seen.add(next);
-            }
-        });
+        List<ConfState> seen = watchLeader();
 
         CompletableFuture<ChangeResult> removed = calls.remove(4);
         resumeAppliesSoon(2);
@@ -239,17 +233,20 @@ class ForwardedChangesTest {
     }
 
     @Test
-    void removalOfALearnerDoesNotHitItAsAVoter() {
+    void removalDemotesALearnerThatWasPromotedMeanwhile() {
         hosts.done(calls.addLearner(member(4)));
         LongStream.of(2, 3).forEach(hosts.cluster.stalls::stallLog);
         var unusedEnd = changeAtOnce(ConfChangeType.ADD_NODE, 4);
         hosts.cluster.loops.runFor(MOMENT);
+        List<ConfState> seen = watchLeader();
 
         CompletableFuture<ChangeResult> removed = calls.remove(4);
         hosts.cluster.loops.runFor(MOMENT);
         LongStream.of(2, 3).forEach(hosts.cluster.stalls::resumeLog);
 
-        assertRefused(removed, ChangeRefusal.CHANGE_IN_PROGRESS);
+        assertVoters(removed, 1L, 2L, 3L);
+        assertThat(seen).extracting(ConfState::learners).endsWith(List.of(), List.of(4L),
+                List.of());
     }
 
     @Test
@@ -317,6 +314,17 @@ class ForwardedChangesTest {
         }
 
         assertRefused(calls.addLearner(member(4)), ChangeRefusal.CHANGE_IN_PROGRESS);
+    }
+
+    private List<ConfState> watchLeader() {
+        List<ConfState> seen = new ArrayList<>();
+        hosts.node(1, 1).addObserver(new RaftObserver() {
+            @Override
+            public void membershipChanged(ConfState next, Optional<ConfChange> change) {
+                seen.add(next);
+            }
+        });
+        return seen;
     }
 
     private Membership leader() {

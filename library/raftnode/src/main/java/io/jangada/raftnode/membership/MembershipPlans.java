@@ -90,16 +90,10 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
     }
 
     private List<MembershipStep> remove(long id) {
-        Predicate<MembershipView> votes = view -> view.config().isVoter(id);
-        Predicate<MembershipView> votesHere = votes.and(view -> id == view.member());
-        ConfChange demotion = simple(single(ConfChangeType.ADD_LEARNER_NODE, id), List.of());
-        MembershipStep quorumKept = together(exclusive,
-                calls.quorumKept(voters -> voters.without(id)));
-        return List.of(known(id), when(votesHere, quorumKept), when(votesHere, calls.handedOver()),
-                when(votesHere, passedOn(ChangeRequest.removal(id))),
-                when(votes, calls.propose(unlessHandedOver(id, quorumKept),
-                        view -> Optional.of(demotion).filter(ignored -> votes.test(view)))),
-                removalPassedOn(id), removal(id), calls.settled());
+        Predicate<MembershipView> votesHere = view -> id == view.member()
+                && view.config().isVoter(id);
+        return List.of(known(id), when(votesHere, quorumWithout(id)),
+                when(votesHere, calls.handedOver()), removal(id), calls.settled());
     }
 
     private List<MembershipStep> replace(long dead, Member member, Duration within) {
@@ -111,7 +105,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
                 present(member), asLearner(onLeader(), member, Bytes.EMPTY), calls.settled(),
                 calls.caughtUp(member, within), present(member),
                 swap(dead, member), calls.settled(),
-                removalPassedOn(dead), removal(dead), calls.settled());
+                removal(dead), calls.settled());
     }
 
     private List<MembershipStep> move(ChangeRequest change) {
@@ -132,16 +126,12 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
                 when(leaves, calls.quorumKept(voters -> voters)), when(leaves, calls.handedOver()),
                 when(leaves, passedOn(change)),
                 when(oldVotes.or(newWaits), swap(from, to)), calls.settled(),
-                removalPassedOn(from), removal(from), calls.settled());
+                removal(from), calls.settled());
     }
 
     /** If this member no longer leads, lets its successor make the {@code rest} of the call. */
     private MembershipStep passedOn(ChangeRequest rest) {
         return when(view -> !view.leads(), calls.routed(rest, view -> true));
-    }
-
-    private MembershipStep removalPassedOn(long id) {
-        return when(view -> view.isMember(id), passedOn(ChangeRequest.removal(id)));
     }
 
     /* A leader that leaves has checked the quorum before its hand-over. It cannot do so again if it stands in for its successor. */
@@ -236,15 +226,34 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
         return calls.quorumKept(voters -> voters.without(from).with(to.id()));
     }
 
-    /** Removes a learner, unless another call or a repair has promoted it meanwhile. */
+    private MembershipStep quorumWithout(long id) {
+        return together(exclusive, calls.quorumKept(voters -> voters.without(id)));
+    }
+
+    /** Demotes the member if it votes, and removes it. A repair may promote it in between, so this allows for a second demotion. */
     private MembershipStep removal(long id) {
-        ConfChange change = simple(single(ConfChangeType.REMOVE_NODE, id), List.of());
-        MembershipStep hasNoVote = view -> view.config().incoming().contains(id)
-                ? MembershipSteps.refused(ChangeRefusal.CHANGE_IN_PROGRESS, view,
-                        "member " + Long.toHexString(id) + " has been promoted in the meantime")
-                : MembershipSteps.NEXT;
-        return when(view -> view.isMember(id),
-                calls.propose(hasNoVote, view -> Optional.of(change)));
+        MembershipStep givenUp = view -> MembershipSteps.refused(ChangeRefusal.CHANGE_IN_PROGRESS,
+                view, "member " + Long.toHexString(id) + " has been promoted in the meantime");
+        return MembershipSteps.inTurn(stepOut(id), stepOut(id), stepOut(id),
+                when(view -> stays(view, id), givenUp));
+    }
+
+    /** Demotes a voter, or removes a learner. */
+    private MembershipStep stepOut(long id) {
+        Predicate<MembershipView> votes = view -> view.config().incoming().contains(id);
+        MembershipStep quorumKept = unlessHandedOver(id, quorumWithout(id));
+        MembershipStep change = calls.propose(
+                view -> votes.test(view) ? quorumKept.advance(view) : MembershipSteps.NEXT,
+                view -> Optional.of(simple(single(votes.test(view)
+                        ? ConfChangeType.ADD_LEARNER_NODE
+                        : ConfChangeType.REMOVE_NODE, id), List.of())));
+        return when(view -> stays(view, id),
+                MembershipSteps.inTurn(passedOn(ChangeRequest.removal(id)), change));
+    }
+
+    /* This member may learn of its own removal only from a peer. */
+    private static boolean stays(MembershipView view, long id) {
+        return view.isMember(id) && !(id == view.member() && view.isRemoved());
     }
 
     private static ConfChange change(ConfChangeType type, Member member, Bytes attachment) {

@@ -14,7 +14,10 @@ import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipStep.Verdict;
 import io.jangada.raftnode.state.MembershipView;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -47,6 +50,20 @@ final class MembershipSteps {
                 hasBegun = hasBegun || isNeeded.test(view);
                 return hasBegun ? step.advance(view) : NEXT;
             }
+        };
+    }
+
+    /** Runs {@code steps} one after the other. */
+    static MembershipStep inTurn(MembershipStep... steps) {
+        Queue<MembershipStep> remaining = new ArrayDeque<>(List.of(steps));
+        return view -> {
+            for (; !remaining.isEmpty(); remaining.remove()) {
+                Verdict verdict = remaining.element().advance(view);
+                if (!verdict.equals(NEXT)) {
+                    return verdict;
+                }
+            }
+            return NEXT;
         };
     }
 
@@ -131,7 +148,6 @@ final class MembershipSteps {
         private final String attempt;
         private final long patienceTicks;
         private long lastTick = -1;
-        
 
         /** @param attempt the time and the place, in words */
         CaughtUp(long id, long roundTicksMax, long patienceTicks, String attempt) {
