@@ -426,11 +426,11 @@ class MemberScenariosTest {
     }
 
     /**
-     * Member 2 loses its disk, and voter 3 is removed during the repair. Member 1 commits the end of the repair alone, and restarts before
-     * member 2 has that entry. If the entry made member 2 a voter, member 1 would need a vote that member 2 may never give.
+     * Member 2 loses its disk, and voter 3 is removed during the repair. Member 1 commits the promotion alone, and restarts before
+     * member 2 has that entry. Member 1 now needs the vote of member 2, which must give it while it still is a learner by its own log.
      */
     @Test
-    void onlyVoterDoesNotDependOnTheMemberThatItRepairs() throws IOException {
+    void secondVoterVotesBeforeItKnowsOfItsPromotion() throws IOException {
         cluster.bootstrap(3);
         cluster.elect(1);
         cluster.wipe(2);
@@ -451,8 +451,7 @@ class MemberScenariosTest {
         cluster.heal();
 
         cluster.awaitRightToVote(2);
-        assertThat(cluster.result(cluster.node(1).membership().promote(2)))
-                .isInstanceOf(ChangeResult.Done.class);
         cluster.write(2, "a");
+        assertThat(cluster.status(2).confState().voters()).containsExactly(1L, 2L);
     }
 }

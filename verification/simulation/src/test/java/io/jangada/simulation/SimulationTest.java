@@ -75,6 +75,22 @@ class SimulationTest {
                 "restarts while it joins", "repeats the creation");
     }
 
+    @Tag("thorough")
+    @Test
+    void repairRunKeepsEveryPromiseAndRepeatsItself() {
+        List<String> events = new ArrayList<>();
+
+        assertThat(LongStream.rangeClosed(0, 30).map(run -> {
+            System.out.println("the repair run's seed is " + run % 30);
+            Trace trace = new Trace(() -> 0);
+            new RepairRun(run % 30, trace).run(Duration.ofSeconds(30));
+            events.addAll(trace.lines());
+            return trace.hash();
+        }).distinct()).hasSize(30);
+        assertThat(String.join("\n", events)).contains("freezes", "host 1.1 takes the place", "is copied",
+                "lacks its states", "the cut link", "stops applying", "addLearner", "plans a recovery");
+    }
+
     private static void areKept(long firstSeed, int count) {
         for (long seed = firstSeed; seed < firstSeed + count; seed++) {
             isKept(Scenario.of(seed, EnumSet.allOf(Fault.class), SPAN));
