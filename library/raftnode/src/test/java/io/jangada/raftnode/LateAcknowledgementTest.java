@@ -74,6 +74,7 @@ class LateAcknowledgementTest {
         });
         cluster.start(1, GroupStart.NEW);
         two.start(new IntroductionsTest.Listener());
+        cluster.loops.runFor(Duration.ofMillis(100));
         two.sendNote(1, IntroductionsTest.reply(Run.NONE, false, GROUP));
         three.start(new IntroductionsTest.Listener());
         cluster.loops.runFor(Duration.ofMillis(100));

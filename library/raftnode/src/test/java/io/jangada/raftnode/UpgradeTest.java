@@ -101,6 +101,7 @@ class UpgradeTest {
         }));
         cluster.start(1, GroupStart.NEW);
         two.start(new IntroductionsTest.Listener());
+        cluster.loops.runFor(Duration.ofMillis(100));
         two.sendNote(1, IntroductionsTest.reply(Run.NONE, false, GROUP));
         AtomicReference<Throwable> why = new AtomicReference<>();
         cluster.node(1).addObserver(new RaftObserver() {

@@ -46,6 +46,8 @@ final class Connection extends ByteToMessageDecoder {
     private long progressBytes;
     private boolean hasReadFrame;
     private String closeReason = "";
+    /** Written by another thread that closes the connection, read by its event loop. */
+    private volatile boolean isClosing;
 
     /** A connection over {@code channel}. The caller adds it to the channel's pipeline. */
     Connection(Channel channel, Conversation conversation) {
@@ -140,6 +142,7 @@ final class Connection extends ByteToMessageDecoder {
     /** Closes the connection. The conversation receives {@code reason}. Any thread. */
     void close(String reason) {
         if (!channel.eventLoop().inEventLoop()) {
+            isClosing = true;
             channel.eventLoop().execute(() -> close(reason));
             return;
         }
@@ -223,6 +226,9 @@ final class Connection extends ByteToMessageDecoder {
         byte code = frame.get();
         FrameKind kind = FrameKind.of(Packing.kindCode(code));
         long group = frame.getLong();
+        if (isClosing) {
+            return; // The listener would take the frame for one of the process that has connected since.
+        }
         conversation.frame(kind, group, switch (Packing.of(code)) {
             case PLAIN -> frame;
             case DEFLATED -> inflated(frame);

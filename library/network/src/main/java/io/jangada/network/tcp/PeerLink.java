@@ -83,6 +83,8 @@ final class PeerLink {
     private Optional<SocketAddress> reached = Optional.empty();
     /** Whether the listener has heard since the last connection that the peer is gone. */
     private boolean isGone;
+    /** Whether the listener knows of the current connection. Its first note tells the peer which process sends the messages. */
+    private boolean isAnnounced;
     private @Nullable HostPort dialed;
     private @Nullable Attempt attempt;
     private @Nullable Connection connection;
@@ -341,12 +343,14 @@ final class PeerLink {
             told.clear();
             log.connected(established.remote());
             // Notes that the listener sends in this call leave first.
+            isAnnounced = false;
             loop.execute(this::tellConnected);
             loop.execute(PeerLink.this::drain);
         }
 
         private void tellConnected() {
             if (connection != null) {
+                isAnnounced = true;
                 listener.connected(id);
             }
         }
@@ -429,6 +433,9 @@ final class PeerLink {
         Connection current = connection;
         Connection forEntries = entries;
         if (current != null && forEntries != null) {
+            if (!isAnnounced) {
+                return; // A drain follows the announcement.
+            }
             draining.set(false);
             write(current, StreamKind.MESSAGES);
             write(forEntries, StreamKind.ENTRIES);

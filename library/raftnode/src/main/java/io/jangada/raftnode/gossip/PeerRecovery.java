@@ -162,12 +162,12 @@ public final class PeerRecovery {
     }
 
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
-        check.peerKnows(peer, report.known());
+        check.receiveReport(peer, report);
         ledger.receiveReport(peer, report, reply);
     }
 
     void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {
-        check.peerKnows(peer, page.report().known());
+        check.receiveReport(peer, page.report());
         ledger.receivePage(peer, page, reply);
     }
 
@@ -220,9 +220,12 @@ public final class PeerRecovery {
             }
             return null;
         }
+        if (ledger.isRefused(peer) || isForFormerSelf(group, message)) {
+            return null;
+        }
         /* The answers so far may all be from former members. This peer may be the only one that knows of a loss. */
         if ((message instanceof Message.VoteRequest || message instanceof Message.VoteResponse)
-                && (!group.votingRight().hasAnswerOf(peer) || ledger.isRefused(peer))) {
+                && !group.votingRight().hasAnswerOf(peer)) {
             return null;
         }
         if (isFromLeader || group.acknowledgements().counts(message,
@@ -233,5 +236,12 @@ public final class PeerRecovery {
         return message instanceof Message.VoteResponse vote
                 ? new Message.VoteResponse(peer, vote.to(), vote.term(), false, vote.committed())
                 : null;
+    }
+
+    /* A sole founder on an empty directory may lead in its old term again. Its former followers still forward their requests to it. */
+    private static boolean isForFormerSelf(Recovery group, Message message) {
+        return (message instanceof Message.ReadIndexRequest || message instanceof Message.Propose)
+                && group.votingRight().isOnItsOwn()
+                && group.status().membership().lacks(message.from());
     }
 }

@@ -95,7 +95,7 @@ public record MessageGate(RunningNode<?> node) {
     Optional<SnapshotSink> openSnapshot(long from, SnapshotOffer offer) throws IOException {
         Message.InstallSnapshot header = offer.header();
         boolean maySend = header.from() == from || node.group.members().contains(from);
-        if (node.group.isStopped() || header.to() != node.group.memberId() || !maySend
+        if (node.group.isStopped() || header.to() != node.group.memberId() || !maySend || node.host.ledger.isRefused(from)
                 || node.recovery.votingRight().isOnItsOwn()
                 || node.recovery.fence().incoming(header) == null) {
             return Optional.empty();

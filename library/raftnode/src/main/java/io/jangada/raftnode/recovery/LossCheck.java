@@ -62,6 +62,8 @@ public final class LossCheck {
     private final Set<Long> acceptedBy = new HashSet<>();
     /** The peers that have named a run of another directory. */
     private final Set<Long> witnesses = ConcurrentHashMap.newKeySet();
+    /** By peer, the run that it named while it waited for its own first repair. */
+    private final Map<Long, Run> excused = new ConcurrentHashMap<>();
     /** By peer, when it first said that an unknown run of this member is alive. */
     private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
     /** The groups that only wait for the voters beyond a majority. */
@@ -166,7 +168,7 @@ public final class LossCheck {
     private Report report(long peer, MemberRecord record, GroupSet asks, Map<Long, EntryId> logs,
             Map<Long, Report.Loss> losses, Map<Long, Long> logIds) {
         Run follows = known.getOrDefault(peer, Run.NONE);
-        return new Report(record.run(), record.remembers(follows) ? follows : Run.NONE,
+        return new Report(record.run(), mayFollow(peer, follows) ? follows : Run.NONE,
                 record.peers.getOrDefault(peer, Run.NONE), asks, logs, losses, logIds,
                 record.ranElsewhere(follows) && waitsForFirstRepair());
     }
@@ -204,8 +206,18 @@ public final class LossCheck {
         return answer.known().equals(file.saved().run()) || answer.known().equals(Run.NONE);
     }
 
-    /** Keeps which {@code run} of this member {@code peer} has recorded. Both its reports and its answers name that run. */
-    public void peerKnows(long peer, Run run) {
+    /**
+     * Takes the run of this member that {@code report} names. A peer that has itself lost data proves nothing by it. Its directory may be
+     * an older copy, or may have met this member while both lacked their volumes. It has been in no quorum since.
+     */
+    public void receiveReport(long peer, Report report) {
+        if (ledger.admitsLoss(peer, report)) {
+            excused.put(peer, report.known());
+        }
+        peerKnows(peer, report.known());
+    }
+
+    private void peerKnows(long peer, Run run) {
         known.put(peer, run);
         if (run.equals(file.saved().run())) {
             acceptedBy.add(peer);
@@ -221,7 +233,11 @@ public final class LossCheck {
 
     /** Whether {@code peer} has recorded a run of this member that the data directory does not remember. Any thread. */
     public boolean knowsMissingRun(long peer) {
-        return !file.saved().remembers(known.getOrDefault(peer, Run.NONE));
+        return !mayFollow(peer, known.getOrDefault(peer, Run.NONE));
+    }
+
+    private boolean mayFollow(long peer, Run run) {
+        return file.saved().remembers(run) || run.equals(excused.get(peer));
     }
 
     /**
@@ -232,6 +248,9 @@ public final class LossCheck {
     public void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
         Run run = answer.known();
         peerKnows(peer, run);
+        if (knowsMissingRun(peer) && ledger.doubts(peer)) {
+            return; // Each doubts the other. This member asks again, until a third one has settled that.
+        }
         if (file.saved().ranElsewhere(run) && answer.isAlive()) {
             long nowNanos = clock.nanos();
             if (nowNanos - conflictSinceNanos.computeIfAbsent(peer,

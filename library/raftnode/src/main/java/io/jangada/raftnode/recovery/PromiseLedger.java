@@ -162,7 +162,7 @@ public final class PromiseLedger {
     private void accept(long peer, Report report, Consumer<RecoveryAnswer> reply) {
         Run known = recorded(peer);
         boolean keepsRun = known.equals(report.run())
-                || (report.isProvisional() && !known.equals(Run.NONE));
+                || admitsLoss(peer, report);
         // Two processes would take the binding from each other for ever.
         boolean mustWait = keepsRun && !known.equals(report.run())
                 && alive(peer).filter(run -> !run.equals(report.run())).isPresent();
@@ -185,6 +185,18 @@ public final class PromiseLedger {
 
     private Run recorded(long peer) {
         return file.saved().peers.getOrDefault(peer, Run.NONE);
+    }
+
+    /** Whether {@code peer} may run on another directory than the one that this member knows. */
+    boolean doubts(long peer) {
+        return !recorded(peer).equals(Run.NONE)
+                && (table.introduction(peer) == null || isRefused(peer));
+    }
+
+    /** Whether {@code report} admits that its directory lacks the run that this member has recorded. */
+    boolean admitsLoss(long peer, Report report) {
+        return report.isProvisional() && report.follows().equals(recorded(peer))
+                && !report.follows().equals(Run.NONE);
     }
 
     private boolean isAcceptable(long peer, Report report) {
