@@ -187,12 +187,15 @@ class FalseRemovalTest {
         assertThat(hosts.lead(3, 1).details().problems()).isEmpty();
     }
 
-    @Test
-    void formerHostDoesNotJudgeAWipedMember() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void formerHostDoesNotJudgeAWipedMember(boolean hasDestroyed) throws IOException {
         Hosts hosts = withoutThird();
         hosts.done(hosts.node(1, 1).membership().remove(4));
         hosts.pause();
-        hosts.destroy(1, 4);
+        if (hasDestroyed) {
+            hosts.destroy(1, 4);
+        }
         addThirdAgain(hosts);
         hosts.crash(1);
         hosts.crash(2);
@@ -202,6 +205,7 @@ class FalseRemovalTest {
         hosts.cluster.loops.runFor(Cluster.LONG);
 
         assertThat(hosts.removals).doesNotContain(List.of(3L, 1L));
+        assertThat(hosts.node(3, 1).status().stopped()).isFalse();
     }
 
     private static Hosts threeVoters() throws IOException {

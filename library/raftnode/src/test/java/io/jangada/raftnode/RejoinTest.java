@@ -578,7 +578,8 @@ class RejoinTest {
         nodes.forEach(node -> cluster.result(node.stop()));
         startOn(cluster, 3, new MemoryDisk());
         List<RaftNode<Integer>> wiped = startMany(cluster, 3);
-        cluster.await(() -> wiped.getFirst().status().votes(), "the first groups recover");
+        cluster.await(() -> wiped.getFirst().running().recovery().votingRight().votes(),
+                "the first groups recover");
         assertThat(wiped.getLast().status().votes()).isFalse();
         cluster.crash(3);
         wiped.forEach(node -> cluster.result(node.stop()));

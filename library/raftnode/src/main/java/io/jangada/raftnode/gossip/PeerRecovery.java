@@ -182,9 +182,11 @@ public final class PeerRecovery {
      * @throws IOException if another process runs as this member
      */
     void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
-        answer.strangerIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
-                .forEach(group -> group.begunWithout(peer));
         check.receiveAnswer(peer, answer);
+        if (check.counts(answer)) {
+            answer.strangerIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
+                    .forEach(group -> group.begunWithout(peer));
+        }
         if (!getsPages(peer)) {
             check.refresh();
         }

@@ -202,7 +202,7 @@ public final class LossCheck {
     }
 
     /** Whether the peer has recorded the current run, or has no room to record this member. */
-    boolean counts(RecoveryAnswer answer) {
+    public boolean counts(RecoveryAnswer answer) {
         return answer.known().equals(file.saved().run()) || answer.known().equals(Run.NONE);
     }
 

@@ -146,9 +146,13 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
         rejoin.leaderChanged();
     }
 
-    /** Handles the claim of {@code peer} that the group has begun without this member. Stops the group if it is still in its initial state. */
+    /**
+     * Handles the claim of {@code peer} that the group has begun without this member. Stops the group if this member could found it again.
+     * A member with a loss cannot, and may be a voter that the peer has not heard of.
+     */
     public void begunWithout(long peer) {
-        if (storage.durable().equals(Generations.BOOTSTRAP)) {
+        if (storage.durable().equals(Generations.BOOTSTRAP)
+                && votingRight.state() != VotingRight.State.LOST_DATA) {
             inbox.fail(new AlreadyBegunException(group.memberId(), group.id(), peer));
         }
     }

@@ -86,6 +86,8 @@ public final class VotingRight {
     /** Ticks since a majority has answered. */
     private int majorityTicks;
     private int lossCount;
+    /** Whether this start is known to lack promises, so that a further one proves nothing new. */
+    private boolean isShortfallKnown;
     /** Whether this run has recovered. That repairs the losses of all earlier runs, including those that a peer reveals later. */
     private boolean hasRecovered;
     /** Written by the node loop, read by any thread. */
@@ -115,6 +117,7 @@ public final class VotingRight {
         token = start.token();
         state = losses.has(group) || start.lacksState() ? State.LOST_DATA : State.ASKING;
         wasAlone = start.mayHaveLed();
+        isShortfallKnown = losses.has(group);
         hasRecovered = losses.hasRecovered(group);
     }
 
@@ -301,17 +304,24 @@ public final class VotingRight {
         }
         // Once this member has reported that it votes, a late answer may name promises of this very start.
         boolean isLate = votes() && answered.contains(peer);
-        boolean isProven = !isLate && !hasRecovered && !losses.has(group)
+        boolean isProven = !isLate && !hasRecovered && !isShortfallKnown
                 && promise.compareTo(start.log()) > 0;
         if (isProven) {
+            isShortfallKnown = true;
             lost("peer %x knows that it had term %s and index %s, but it began with %s and %s"
                     .formatted(peer, promise.term(), promise.index(), start.log().term(),
                             start.log().index()));
         }
         answered.add(peer);
         advance();
-        // Before the first entry, a destroyed creation can explain a lower term.
-        return isProven && (Generations.isPastStart(promise) || Generations.isPastStart(start.log()));
+        return isProven && !mayHaveGivenUp(promise);
+    }
+
+    /* A destroyed group leaves a term without a log, and a destroyed creation may lower the term. Neither says anything about the disk. */
+    private boolean mayHaveGivenUp(EntryId promise) {
+        EntryId log = start.log();
+        return (log.index() == 0 && log.term() > Generations.BOOTSTRAP.term())
+                || (!Generations.isPastStart(promise) && !Generations.isPastStart(log));
     }
 
     /** Notes that another process has run as this member after this one. An earlier repair says nothing about its promises. */
@@ -354,6 +364,7 @@ public final class VotingRight {
     public void declaredNew() {
         if (state == State.LOST_DATA) {
             state = State.ASKING;
+            isShortfallKnown = false;
             answered.clear();
             majorityTicks = 0;
             log(Level.WARNING, "an operator has declared the group new", "");

@@ -49,8 +49,7 @@ public final class RepairEntries {
             return new Binding(id, 0, context.longAt(END_OF_LOSS.size()),
                     before.owesVote() && type != ConfChangeType.ADD_NODE);
         }
-        boolean settlesRole = type == ConfChangeType.ADD_NODE || type == ConfChangeType.REMOVE_NODE;
-        return before.owesVote() && settlesRole
+        return before.owesVote() && type != ConfChangeType.UPDATE_NODE
                 ? new Binding(id, before.logId(), before.token(), false)
                 : before;
     }
