@@ -37,7 +37,8 @@ public interface NetworkListener {
 
     /**
      * This member can now send messages and notes to {@code peer}. Called after each connect, on an
-     * event loop; must not block.
+     * event loop; must not block. The notes sent in this call must arrive before the connection's first message:
+     * they tell the peer which process sends it.
      */
     default void connected(long peer) {}
 

@@ -354,7 +354,7 @@ class ForwardedChangesTest {
         hosts.pause();
     }
 
-    private static Bytes withoutSixthVersion(Bytes introduction) {
+    static Bytes withoutSixthVersion(Bytes introduction) {
         Bytes prefix = introduction;
         while (!(PeerMessage.decode(prefix).orElse(null) instanceof PeerMessage.Introduction read)
                 || read.knows(ProtocolVersion.V6)) {
