@@ -57,7 +57,8 @@ final class DataLosses {
     /** Checks that {@code member} has caught up if its status says that it may vote. That ends its loss, as does applying its demotion. */
     void look(long member, RaftStatus status) {
         Long loss = losses.get(member);
-        if (loss == null || (!status.votes() && status.applied() < demotions.getOrDefault(member, Long.MAX_VALUE))) {
+        if (loss == null || (!status.votes()
+                && status.applied() < demotions.getOrDefault(member, Long.MAX_VALUE))) {
             return;
         }
         if (status.applied() < loss) {

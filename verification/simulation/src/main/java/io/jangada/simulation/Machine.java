@@ -29,7 +29,8 @@ final class Machine {
             2 * OperatedHost.COMMAND_BYTES_MAX, OperatedHost.SEGMENT_BYTES / 2);
 
     /** One start of a group. {@code failure} completes if an exception stops it. */
-    record Started(Machine machine, RaftNode<Tally.Sum> node, Tally tally, CompletableFuture<Throwable> failure) {
+    record Started(Machine machine, RaftNode<Tally.Sum> node, Tally tally,
+            CompletableFuture<Throwable> failure) {
         RaftStatus status() {
             return node.status();
         }
@@ -42,11 +43,13 @@ final class Machine {
         public String toString() {
             RaftStatus now = status();
             return "%s: leader=%s term=%s applied=%s last=%s votes=%s %s %s".formatted(machine,
-                    now.leader(), now.term(), now.applied(), now.last(), now.votes(), now.confState(), problems());
+                    now.leader(), now.term(), now.applied(), now.last(), now.votes(),
+                    now.confState(), problems());
         }
     }
 
-    private record Running(MemberLoops loops, AddressedNetwork network, RaftHost host, Map<Long, Started> groups) {}
+    private record Running(MemberLoops loops, AddressedNetwork network, RaftHost host,
+            Map<Long, Started> groups) {}
 
     final long id;
     /** The storage of the state machines, by group. */
@@ -101,7 +104,8 @@ final class Machine {
         bed.tell(this + " starts");
         MemberLoops loops = new MemberLoops(bed.time, Long.toString(id), 1);
         AddressedNetwork network = bed.network(links.hub, id);
-        process = new Running(loops, network, bed.builder(id, network).disk(disk).loops(loops).wal(WAL).open(), new TreeMap<>());
+        process = new Running(loops, network,
+                bed.builder(id, network).disk(disk).loops(loops).wal(WAL).open(), new TreeMap<>());
     }
 
     void crash() {
@@ -154,7 +158,8 @@ final class Machine {
 
     void start(RepairGroup group, GroupConfig config) throws IOException {
         Tally tally = new Tally(group, states);
-        Started started = new Started(this, host().start(config, tally), tally, new CompletableFuture<>());
+        Started started = new Started(this, host().start(config, tally), tally,
+                new CompletableFuture<>());
         running().groups().put(group.number, started);
         String name = "  " + group + " on " + this;
         started.node().addObserver(new RaftObserver() {

@@ -38,7 +38,8 @@ final class Relocation {
         }
 
         Set<Long> after(Set<Long> voters) {
-            return Stream.concat(voters.stream(), Stream.of(coming)).filter(id -> id != 0 && id != leaving)
+            return Stream.concat(voters.stream(), Stream.of(coming))
+                    .filter(id -> id != 0 && id != leaving)
                     .collect(Collectors.toCollection(TreeSet::new));
         }
     }
@@ -92,7 +93,8 @@ final class Relocation {
 
     /** Makes the next call, if one is due. */
     void advance() throws IOException {
-        calls.removeIf(call -> call.result().isDone() || !cluster.members(group).contains(call.caller()));
+        calls.removeIf(
+                call -> call.result().isDone() || !cluster.members(group).contains(call.caller()));
         if (isIdle() || !calls.isEmpty()) {
             return;
         }
@@ -112,7 +114,8 @@ final class Relocation {
     private Change prepare() throws IOException {
         long leaving = group.voters.stream().filter(id -> !wanted.contains(id))
                 .min(Comparator.comparing(id -> cluster.host(id).isHealthy())).orElse(0L);
-        long coming = wanted.stream().filter(id -> !group.voters.contains(id)).findFirst().orElse(0L);
+        long coming = wanted.stream().filter(id -> !group.voters.contains(id)).findFirst()
+                .orElse(0L);
         Change next = new Change(leaving, coming);
         if (coming != 0) {
             RepairHost host = cluster.host(coming);
@@ -120,7 +123,8 @@ final class Relocation {
             if (host.groups().contains(group)) {
                 host.leave(group);
             }
-            host.configure(group, GroupStart.JOIN, bed.chance.oneOf(List.of(Set.of(coming), wanted, new Change(0, coming).after(group.voters))));
+            host.configure(group, GroupStart.JOIN, bed.chance.oneOf(
+                    List.of(Set.of(coming), wanted, new Change(0, coming).after(group.voters))));
             group.joining.add(coming);
             host.run();
         }
@@ -144,7 +148,8 @@ final class Relocation {
         group.joining.remove(done.leaving());
         change = null;
         bed.tell(group + " has the voters " + group.voters);
-        if (done.leaving() != 0 && cluster.host(done.leaving()).isHealthy() && !bed.chance.once(4)) {
+        if (done.leaving() != 0 && cluster.host(done.leaving()).isHealthy()
+                && !bed.chance.once(4)) {
             RepairHost host = cluster.host(done.leaving());
             host.leave(group);
             if (host.groups().isEmpty() && bed.chance.once(2)) {
@@ -162,18 +167,21 @@ final class Relocation {
     }
 
     private void call(String name, Function<Membership, CompletableFuture<ChangeResult>> request) {
-        List<Machine.Started> members = cluster.members(group).stream().filter(member -> !cluster.isUnaware(member, group)).toList();
+        List<Machine.Started> members = cluster.members(group).stream()
+                .filter(member -> !cluster.isUnaware(member, group)).toList();
         if (!members.isEmpty()) {
             Machine.Started caller = bed.chance.oneOf(members);
             Call call = new Call(caller, request.apply(caller.node().membership()));
             calls.add(call);
-            bed.check(call.result(), result -> bed.tell("  " + group + " on " + caller.machine() + ", " + name + ": " + result));
+            bed.check(call.result(), result -> bed
+                    .tell("  " + group + " on " + caller.machine() + ", " + name + ": " + result));
         }
     }
 
     /** The hosts that still have the group, although it has removed them. */
     List<RepairHost> leftovers() {
-        return cluster.hosts(group).stream().filter(host -> !group.voters.contains(host.id) && !wants(host)).toList();
+        return cluster.hosts(group).stream()
+                .filter(host -> !group.voters.contains(host.id) && !wants(host)).toList();
     }
 
     void destroyLeftovers() throws IOException {

@@ -58,31 +58,37 @@ record RepairChecks(RepairCluster cluster) {
     /** Asks for a recovery plan, on a removed member if there is one. */
     void planRecovery() throws IOException {
         RepairGroup group = cluster.groups().stream()
-                .filter(one -> !cluster.relocation(one).leftovers().isEmpty()).findFirst().orElseGet(() -> cluster.bed.chance.oneOf(cluster.groups()));
+                .filter(one -> !cluster.relocation(one).leftovers().isEmpty()).findFirst()
+                .orElseGet(() -> cluster.bed.chance.oneOf(cluster.groups()));
         List<RepairHost> leftovers = cluster.relocation(group).leftovers();
-        RepairHost host = cluster.bed.chance.oneOf(leftovers.isEmpty() ? cluster.hosts(group) : leftovers);
+        RepairHost host = cluster.bed.chance
+                .oneOf(leftovers.isEmpty() ? cluster.hosts(group) : leftovers);
         host.bringBack();
         checkMajorities();
         if (host.isDamaged() || !reachesLeader(host, group)) {
             return;
         }
         cluster.bed.tell(host.machine() + " plans a recovery of " + group);
-        CompletableFuture<RecoveryPlan> plan = host.member(group).orElseThrow().node().planRecovery();
+        CompletableFuture<RecoveryPlan> plan = host.member(group).orElseThrow().node()
+                .planRecovery();
         await("every call ends", group, plan::isDone);
         if (!plan.isCompletedExceptionally() && reachesLeader(host, group)) {
-            throw new Violation("a healthy group gets no recovery plan", host.machine() + " has one for " + describe(group));
+            throw new Violation("a healthy group gets no recovery plan",
+                    host.machine() + " has one for " + describe(group));
         }
     }
 
     private boolean reachesLeader(RepairHost host, RepairGroup group) {
         return host.member(group).isPresent() && hasHealthyMajority(group) && cluster.leader(group)
-                .filter(leader -> host.machine().host().network().isConnected(leader.machine().id)).isPresent();
+                .filter(leader -> host.machine().host().network().isConnected(leader.machine().id))
+                .isPresent();
     }
 
     /** Whether the voters that are healthy and have all their data form a quorum. */
     private boolean hasHealthyMajority(RepairGroup group) {
         return cluster.relocation(group).isIdle() && 2 * group.voters.stream().map(cluster::host)
-                .filter(host -> host.isHealthy() && !host.isDamaged() && !group.joining.contains(host.id))
+                .filter(host -> host.isHealthy() && !host.isDamaged()
+                        && !group.joining.contains(host.id))
                 .count() > group.voters.size();
     }
 
@@ -95,28 +101,36 @@ record RepairChecks(RepairCluster cluster) {
             }
             return group.seenCount() >= countMin;
         });
-        List<RepairHost> healthy = group.voters.stream().map(cluster::host).filter(RepairHost::isHealthy).toList();
+        List<RepairHost> healthy = group.voters.stream().map(cluster::host)
+                .filter(RepairHost::isHealthy).toList();
         awaitAll("every member votes again", group, healthy,
-                member -> RepairCluster.isVoter(member.status()) && member.tally().sum().count() >= countMin);
+                member -> RepairCluster.isVoter(member.status())
+                        && member.tally().sum().count() >= countMin);
         awaitAll("every voter knows the members", group, healthy, member -> group.voters
                 .equals(new TreeSet<>(AppliedMembership.ids(member.status().confState()))));
-        awaitAll("no voter counts as removed", group, healthy, member -> !member.problems().contains(GroupProblem.REMOVED));
+        awaitAll("no voter counts as removed", group, healthy,
+                member -> !member.problems().contains(GroupProblem.REMOVED));
         healthy.forEach(host -> cluster.read(host.member(group).orElseThrow(), group));
     }
 
-    private void awaitAll(String promise, RepairGroup group, List<RepairHost> among, Predicate<Machine.Started> condition) throws IOException {
-        await(promise, group, () -> among.stream().allMatch(host -> host.member(group).filter(condition).isPresent()));
+    private void awaitAll(String promise, RepairGroup group, List<RepairHost> among,
+            Predicate<Machine.Started> condition) throws IOException {
+        await(promise, group, () -> among.stream()
+                .allMatch(host -> host.member(group).filter(condition).isPresent()));
     }
 
-    private void await(String promise, RepairGroup group, BooleanSupplier reached) throws IOException {
+    private void await(String promise, RepairGroup group, BooleanSupplier reached)
+            throws IOException {
         if (!cluster.passUntil(reached, Testbed.WAIT_MAX)) {
-            throw new Violation(promise, "not within " + Testbed.WAIT_MAX.toSeconds() + " s in " + describe(group));
+            throw new Violation(promise,
+                    "not within " + Testbed.WAIT_MAX.toSeconds() + " s in " + describe(group));
         }
     }
 
     private String describe(RepairGroup group) {
         return cluster.hosts(group).stream()
-                .map(host -> host.machine().started(group).map(Object::toString).orElse(host.machine() + ": down")
+                .map(host -> host.machine().started(group).map(Object::toString)
+                        .orElse(host.machine() + ": down")
                         + (cluster.links.isPartitioned(host.id) ? " partitioned" : ""))
                 .collect(Collectors.joining("; ", group + " of " + group.voters + "; ", ""));
     }

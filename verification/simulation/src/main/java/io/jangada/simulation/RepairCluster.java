@@ -76,7 +76,8 @@ final class RepairCluster {
 
     /** Cuts the link between {@code host} and one other host that has a group. */
     void cutLink(RepairHost host) {
-        bed.chance.shuffled(hosts).stream().filter(other -> other != host && !other.groups().isEmpty()).findFirst()
+        bed.chance.shuffled(hosts).stream()
+                .filter(other -> other != host && !other.groups().isEmpty()).findFirst()
                 .ifPresent(other -> links.cutLink(host.id, other.id));
     }
 
@@ -86,7 +87,8 @@ final class RepairCluster {
     }
 
     Optional<Machine.Started> leader(RepairGroup group) {
-        return members(group).stream().filter(member -> member.status().isLeader() && !isUnaware(member, group))
+        return members(group).stream()
+                .filter(member -> member.status().isLeader() && !isUnaware(member, group))
                 .max(Comparator.comparingLong(member -> member.status().term()));
     }
 
@@ -101,7 +103,8 @@ final class RepairCluster {
 
     /** Reads and writes at each member that believes that it leads, even on a replaced machine. */
     void callLeaders(RepairGroup group) {
-        hosts.stream().flatMap(host -> Stream.concat(Stream.of(host.machine()), host.replaced().stream()))
+        hosts.stream()
+                .flatMap(host -> Stream.concat(Stream.of(host.machine()), host.replaced().stream()))
                 .flatMap(machine -> machine.started(group).stream())
                 .filter(member -> member.status().isLeader()).forEach(member -> {
                     read(member, group);
@@ -122,11 +125,12 @@ final class RepairCluster {
     void read(Machine.Started member, RepairGroup group) {
         long countMin = group.seenCount();
         boolean counts = !isUnaware(member, group);
-        bed.check(member.node().<Tally.Sum>read(Consistency.LINEARIZABLE, member.tally()::sum), result -> {
-            if (counts && result instanceof QueryResult.Answered<Tally.Sum> answered) {
-                group.returned("a read on " + member.machine(), countMin, answered.value());
-            }
-        });
+        bed.check(member.node().<Tally.Sum>read(Consistency.LINEARIZABLE, member.tally()::sum),
+                result -> {
+                    if (counts && result instanceof QueryResult.Answered<Tally.Sum> answered) {
+                        group.returned("a read on " + member.machine(), countMin, answered.value());
+                    }
+                });
     }
 
     void pass(Duration span) throws IOException {

@@ -46,7 +46,8 @@ final class RepairGroup {
 
     GroupConfig config(GroupStart how, Collection<Long> members) {
         return Testbed.config(number, how, members).snapshotCount(snapshotCount)
-                .catchUpEntries(catchUpEntries).readOnly(reads).electionTimeoutTicks(ELECTION_TICKS).build();
+                .catchUpEntries(catchUpEntries).readOnly(reads).electionTimeoutTicks(ELECTION_TICKS)
+                .build();
     }
 
     Bytes nextCommand() {

@@ -176,7 +176,8 @@ final class RepairHost {
         if (!isDamaged || !(cause instanceof LeftBehindException || cause instanceof IOException)) {
             throw new IllegalStateException(what, cause);
         }
-        if (cause instanceof LeftBehindException && machine.leftBehindCounts.merge(group.number, 1, Integer::sum) > restartsMax) {
+        if (cause instanceof LeftBehindException
+                && machine.leftBehindCounts.merge(group.number, 1, Integer::sum) > restartsMax) {
             machine.destroy(group);
             configure(group, GroupStart.JOIN, group.voters);
         } else {

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  */
 final class RepairLosses {
     private static final int VOTERS_MIN = 3;
-    private static final List<Duration> MOUNT_DELAYS = List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(5));
+    private static final List<Duration> MOUNT_DELAYS = List.of(Duration.ZERO, Duration.ofSeconds(1),
+            Duration.ofSeconds(5));
 
     private final RepairCluster cluster;
     private final RepairChecks checks;
@@ -72,7 +73,8 @@ final class RepairLosses {
             return;
         }
         RepairGroup informed = Collections.max(chance.shuffled(host.groups()),
-                Comparator.comparing(group -> cluster.hosts(group).stream().allMatch(RepairHost::isHealthy)));
+                Comparator.comparing(
+                        group -> cluster.hosts(group).stream().allMatch(RepairHost::isHealthy)));
         cluster.links.restoreLink();
         for (RepairHost other : cluster.hosts) {
             if (informed.voters.contains(other.id)) {
@@ -109,7 +111,8 @@ final class RepairLosses {
     void mountStatesLate(RepairHost host) throws IOException {
         List<RepairHost> late = crashWithTwin(host);
         if (late.size() > 1) { // A leader's snapshot would replace the logs of a majority.
-            host.groups().forEach(group -> cluster.hosts(group).forEach(one -> one.machine().crash()));
+            host.groups()
+                    .forEach(group -> cluster.hosts(group).forEach(one -> one.machine().crash()));
         }
         Map<Machine, Map<Long, Tally.Saved>> unmounted = new LinkedHashMap<>();
         for (RepairHost one : late) {
@@ -142,8 +145,10 @@ final class RepairLosses {
         if (!mayLoseData(host)) {
             return List.of();
         }
-        List<RepairHost> late = Stream.concat(Stream.of(host), chance.shuffled(cluster.hosts).stream()
-                .filter(other -> areTwins(host, other)).limit(chance.between(0, 1))).toList();
+        List<RepairHost> late = Stream
+                .concat(Stream.of(host), chance.shuffled(cluster.hosts).stream()
+                        .filter(other -> areTwins(host, other)).limit(chance.between(0, 1)))
+                .toList();
         for (RepairHost one : late) {
             one.machine().crash();
             damage(one);
@@ -155,13 +160,17 @@ final class RepairLosses {
     private static boolean areTwins(RepairHost one, RepairHost other) {
         return one != other && one.groups().equals(other.groups())
                 && one.groups().stream().allMatch(group -> group.voters.size() == VOTERS_MIN
-                        && one.listed(group).containsAll(group.voters) && other.listed(group).containsAll(group.voters));
+                        && one.listed(group).containsAll(group.voters)
+                        && other.listed(group).containsAll(group.voters));
     }
 
     /** Whether {@code group} may move to that many voters. New members would not notice a loss, and fewer might be unable to repair it. */
     boolean allowMove(RepairGroup group, int voterCount) {
-        return cluster.hosts.stream().filter(RepairHost::isDamaged).allMatch(host -> voterCount >= group.voters.size()
-                && host.member(group).filter(member -> member.problems().contains(GroupProblem.LOST_DATA)).isPresent());
+        return cluster.hosts.stream().filter(RepairHost::isDamaged)
+                .allMatch(host -> voterCount >= group.voters.size()
+                        && host.member(group).filter(
+                                member -> member.problems().contains(GroupProblem.LOST_DATA))
+                                .isPresent());
     }
 
     /** Returns whether {@code host} may lose data, if need be after all faults have ended. */
@@ -175,18 +184,23 @@ final class RepairLosses {
     /* In each group, the other voters have all their data, and remember the host. The host itself may be in the middle of a repair. */
     private boolean mayLoseData(RepairHost host) {
         return hasEnoughPeers(host) && cluster.groups().stream()
-                .filter(group -> host.groups().contains(group) || cluster.relocation(group).wants(host))
+                .filter(group -> host.groups().contains(group)
+                        || cluster.relocation(group).wants(host))
                 .allMatch(group -> cluster.relocation(group).isIdle()
-                        && !group.founding.contains(host.id) && host.witnesses.containsAll(group.voters)
-                        && cluster.hosts(group).stream().noneMatch(other -> other != host && other.isDamaged()));
+                        && !group.founding.contains(host.id)
+                        && host.witnesses.containsAll(group.voters)
+                        && cluster.hosts(group).stream()
+                                .noneMatch(other -> other != host && other.isDamaged()));
     }
 
     private static boolean hasEnoughPeers(RepairHost host) {
-        return !host.groups().isEmpty() && host.groups().stream().allMatch(group -> group.voters.size() >= VOTERS_MIN);
+        return !host.groups().isEmpty()
+                && host.groups().stream().allMatch(group -> group.voters.size() >= VOTERS_MIN);
     }
 
     private void damage(RepairHost host) {
         host.damaged();
-        cluster.hosts.stream().filter(other -> other != host).forEach(other -> other.witnesses.remove(host.id));
+        cluster.hosts.stream().filter(other -> other != host)
+                .forEach(other -> other.witnesses.remove(host.id));
     }
 }

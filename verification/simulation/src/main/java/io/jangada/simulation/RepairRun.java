@@ -52,7 +52,8 @@ final class RepairRun {
         cluster = new RepairCluster(bed, chance.between(3, HOSTS_MAX));
         checks = new RepairChecks(cluster);
         losses = new RepairLosses(cluster);
-        groupSizes = chance.oneOf(List.of(List.of(3), List.of(3), List.of(1, 3), List.of(1, 1, 1, 3), List.of(1, 2, 3, 4, 5)));
+        groupSizes = chance.oneOf(List.of(List.of(3), List.of(3), List.of(1, 3),
+                List.of(1, 1, 1, 3), List.of(1, 2, 3, 4, 5)));
         focus = cluster.host(1);
         changes = drawChanges();
         steps = drawSteps();
@@ -78,16 +79,22 @@ final class RepairRun {
     }
 
     private List<Step> drawChanges() {
-        List<Step> all = List.of(this::relocate, this::relocate, this::switchMachines, this::switchMachines, () -> losses.copyOrRollBack(victim()));
+        List<Step> all = List.of(this::relocate, this::relocate, this::switchMachines,
+                this::switchMachines, () -> losses.copyOrRollBack(victim()));
         return chance.shuffled(all).subList(0, chance.between(1, 2));
     }
 
     private List<Step> drawSteps() {
-        List<Step> drawn = new ArrayList<>(List.of(this::change, this::change, this::shiftOutage, checks::checkMajorities));
-        for (Step often : List.<Step>of(this::shiftOutage, this::dependOnLaggard, this::dependOnLaggard, this::interruptChange)) {
-            drawn.addAll(Collections.nCopies(chance.once(2) ? chance.between(1, WEIGHT_MAX) : 0, often));
+        List<Step> drawn = new ArrayList<>(
+                List.of(this::change, this::change, this::shiftOutage, checks::checkMajorities));
+        for (Step often : List.<Step>of(this::shiftOutage, this::dependOnLaggard,
+                this::dependOnLaggard, this::interruptChange)) {
+            drawn.addAll(
+                    Collections.nCopies(chance.once(2) ? chance.between(1, WEIGHT_MAX) : 0, often));
         }
-        for (Step seldom : List.<Step>of(this::found, this::restart, this::blockApplyThread, () -> cluster.cutLink(victim()), this::editList, checks::planRecovery, this::transfer,
+        for (Step seldom : List.<Step>of(this::found, this::restart, this::blockApplyThread,
+                () -> cluster.cutLink(victim()), this::editList, checks::planRecovery,
+                this::transfer,
                 this::repeatAddition, () -> losses.replace(victim()),
                 () -> losses.mountDirectoryLate(victim()),
                 () -> losses.mountStatesLate(victim()))) {
@@ -146,7 +153,8 @@ final class RepairRun {
         }
         focus.bringBack();
         finishAndWrite(group);
-        List<RepairHost> laggards = peersOfFocus(group).stream().limit((group.voters.size() - 1) / 2).toList();
+        List<RepairHost> laggards = peersOfFocus(group).stream()
+                .limit((group.voters.size() - 1) / 2).toList();
         laggards.forEach(this::fail);
         if (chance.once(2)) {
             change();
@@ -170,13 +178,17 @@ final class RepairRun {
     }
 
     private List<RepairHost> peersOfFocus(RepairGroup group) {
-        return chance.shuffled(group.voters.stream().map(cluster::host).filter(host -> host != focus).toList());
+        return chance.shuffled(
+                group.voters.stream().map(cluster::host).filter(host -> host != focus).toList());
     }
 
     /** Gives an election, a repair and a move some time to end, and writes. */
     private void finishAndWrite(RepairGroup group) throws IOException {
         cluster.passUntil(() -> cluster.relocation(group).isIdle() && !cluster.isCatchingUp(group)
-                && cluster.leader(group).filter(leader -> cluster.host(leader.machine().id).isHealthy()).isPresent(), PAUSE.multipliedBy(2));
+                && cluster.leader(group)
+                        .filter(leader -> cluster.host(leader.machine().id).isHealthy())
+                        .isPresent(),
+                PAUSE.multipliedBy(2));
         cluster.callLeaders(group);
         cluster.pass(WRITE);
     }
@@ -200,7 +212,8 @@ final class RepairRun {
 
     /** Fails some healthy hosts, and brings most of the others back. So a member that lags often finds the best informed ones gone. */
     private void shiftOutage() throws IOException {
-        List<RepairHost> away = cluster.hosts.stream().filter(host -> !host.isHealthy() && !host.groups().isEmpty()).toList();
+        List<RepairHost> away = cluster.hosts.stream()
+                .filter(host -> !host.isHealthy() && !host.groups().isEmpty()).toList();
         chance.shuffled(cluster.hosts(anyGroup())).stream()
                 .filter(host -> host.isHealthy() && (host != focus || chance.once(3)))
                 .limit(chance.oneOf(List.of(0, 1, 1, 1, 1, 2))).toList().forEach(this::fail);
@@ -252,7 +265,8 @@ final class RepairRun {
 
     private void found() throws IOException {
         List<Long> founders = hostsAroundFocus(chance.oneOf(groupSizes));
-        if (cluster.groups().size() < GROUPS_MAX && founders.stream().map(cluster::host).noneMatch(RepairHost::isDamaged)) {
+        if (cluster.groups().size() < GROUPS_MAX
+                && founders.stream().map(cluster::host).noneMatch(RepairHost::isDamaged)) {
             cluster.found(founders);
         }
     }

@@ -68,7 +68,8 @@ final class Tally implements StateMachine<Tally.Sum> {
 
     private Sum add(Command command) {
         now = new Saved(new AppliedState(command.id(), now.at().confState()),
-                new Sum(sum().count() + 1, sum().hash() * HASH_FACTOR + Long.parseLong(command.data().toUtf8())));
+                new Sum(sum().count() + 1,
+                        sum().hash() * HASH_FACTOR + Long.parseLong(command.data().toUtf8())));
         return sum();
     }
 

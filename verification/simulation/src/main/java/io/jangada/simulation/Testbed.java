@@ -100,7 +100,9 @@ final class Testbed {
     /** Gives the result of {@code call} to {@code check}, once there is one. An exception of either ends the run. */
     <T> void check(CompletableFuture<T> call, Consumer<T> check) {
         CompletableFuture<?> unusedEnd = call.thenAccept(check).exceptionally(thrown -> {
-            broke(thrown.getCause() instanceof Violation seen ? seen : new IllegalStateException(thrown));
+            broke(thrown.getCause() instanceof Violation seen
+                    ? seen
+                    : new IllegalStateException(thrown));
             return null;
         });
     }

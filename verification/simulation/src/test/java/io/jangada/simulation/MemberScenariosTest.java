@@ -59,7 +59,8 @@ class MemberScenariosTest {
         Member second = Member.of(1, "second:1");
         Testbed bed = new Testbed(1, "addresses", new Trace(() -> 0));
         Network network = bed.network(1);
-        AddressBook book = new AddressBook(1, network, AddressFile.ofHost(new MemoryDisk(), SimulatedMember.DIRECTORY), Runnable::run);
+        AddressBook book = new AddressBook(1, network,
+                AddressFile.ofHost(new MemoryDisk(), SimulatedMember.DIRECTORY), Runnable::run);
         Peers peers = new Peers(1, network, book, bed.time.clock());
         peers.answered(1, second.addresses().getFirst());
         peers.configure(1, List.of(Testbed.member(1)));

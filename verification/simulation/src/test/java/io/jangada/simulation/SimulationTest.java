@@ -87,8 +87,10 @@ class SimulationTest {
             events.addAll(trace.lines());
             return trace.hash();
         }).distinct()).hasSize(30);
-        assertThat(String.join("\n", events)).contains("freezes", "host 1.1 takes the place", "is copied",
-                "lacks its states", "the cut link", "stops applying", "addLearner", "plans a recovery");
+        assertThat(String.join("\n", events)).contains("freezes", "host 1.1 takes the place",
+                "is copied",
+                "lacks its states", "the cut link", "stops applying", "addLearner",
+                "plans a recovery");
     }
 
     private static void areKept(long firstSeed, int count) {
