@@ -230,6 +230,28 @@ class ReplacedMemberTest {
         hosts.awaitVote(1, 2);
     }
 
+    /** The member has acknowledged the beginning of the log, and then restarts with a reason to doubt its members. */
+    @Test
+    void leaderSendsASnapshotToAMemberThatHasAcknowledgedOnlyTheBeginning() throws IOException {
+        cluster.loses = parcel -> parcel.to() == 1
+                && parcel.message().orElse(null) instanceof Message.AppendRequest;
+        GroupConfig second = Hosts.config(2, GroupStart.NEW, 1, 2, 3);
+        hosts.start(2, second);
+        hosts.start(3, second);
+        long term = hosts.lead(2, 2).status().term();
+        hosts.start(1, second);
+        hosts.pause();
+        hosts.host(1).network().send(2, new Message.AppendResponse(1, 2, term, 1));
+        hosts.done(hosts.node(2, 2).membership().addLearner(Hosts.member(4)));
+        hosts.write(2, 2, "later");
+        hosts.stop(1, 2);
+        hosts.start(1, second);
+
+        cluster.loses = parcel -> false;
+
+        hosts.awaitLines(1, 2, "later");
+    }
+
     @Test
     void adviceAboutDamagedBindingsKeepsTheData() throws IOException {
         restartOn(1, new MemoryDisk());

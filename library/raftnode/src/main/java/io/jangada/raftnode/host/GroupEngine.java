@@ -290,6 +290,8 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.RivalHeard(Member leader, boolean knewLostRun) ->
                 parts.recovery.rivalHeard(leader, knewLostRun);
             case GroupEvent.RecoveryAdvanced(boolean votes) -> parts.group.recoveryAdvanced(votes);
+            case GroupEvent.StartRefused(long peer, long index) ->
+                parts.recovery.startRefused(peer, index);
             case GroupEvent.LossReported(long peer, GroupReport report) ->
                 parts.recovery.maybeRepair(peer, report);
             case GroupEvent.ChecksumsKnown known -> parts.comparisons.answered(known);

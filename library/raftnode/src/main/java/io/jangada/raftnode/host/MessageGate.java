@@ -51,6 +51,10 @@ public record MessageGate(RunningNode<?> node) {
             Message admitted = node.recovery.firstEntries().admit(append);
             return admitted == null || post(admitted);
         }
+        if (message instanceof Message.AppendReject reject
+                && !Generations.isPastStart(new EntryId(reject.term(), reject.index()))) {
+            node.loop.post(new GroupEvent.StartRefused(reject.from(), reject.index()));
+        }
         if (message instanceof Message.Heartbeat beat) {
             return post(withProvenCommit(beat));
         }
@@ -101,8 +105,8 @@ public record MessageGate(RunningNode<?> node) {
             return Optional.empty();
         }
         node.timeline.received(header);
-        if (isWholeLog(header.snapshot().id())) {
-            node.recovery.firstEntries().offered(header.snapshot());
+        if (!Generations.isPastStart(header.snapshot().id())) {
+            node.recovery.firstEntries().offered(header.snapshot(), node.node.status().last());
         }
         if (header.snapshot().index() <= node.applier.index()) {
             // The core answers with the end of its log. Without that, the leader would send the

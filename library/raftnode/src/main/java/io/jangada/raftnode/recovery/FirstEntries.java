@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a log without entries may take a leader's entries. Such a log has its members from the configuration, and its first index
  * matches the leader's whatever that list says. So the member asks for a snapshot, which has the true members, if it has lost data or a
- * peer names other voters. Thread-safe: two flags that only rise.
+ * peer has other or later members. Thread-safe: two flags that only rise.
  */
 public final class FirstEntries {
     private final Group group;
@@ -33,7 +33,7 @@ public final class FirstEntries {
     /** Takes the voters from a peer's answer, before that answer counts. */
     void peerNames(Electorate voters) {
         if (group.status().membership().isKnown()
-                && !voters.voters().equals(group.status().electorate().voters())) {
+                && !voters.equals(group.status().electorate())) {
             isDisputed = true;
         }
     }
@@ -50,9 +50,10 @@ public final class FirstEntries {
         return hasAnswer || isConfirmed ? append : null;
     }
 
-    /** Compares the members of a leader's snapshot that the core will ignore, because it has no entries either. */
-    public void offered(Snapshot snapshot) {
-        if (snapshot.confState().isEquivalentTo(group.status().confState())) {
+    /** Takes a leader's snapshot that has no entries either. If the log already ends there, the core ignores it, so the members must be equal. */
+    public void offered(Snapshot snapshot, EntryId last) {
+        if (!snapshot.id().equals(last) || !group.status().membership().isKnown()
+                || snapshot.confState().isEquivalentTo(group.status().confState())) {
             isConfirmed = true;
             return;
         }

@@ -62,7 +62,7 @@ public final class LossCheck {
     private final Set<Long> acceptedBy = new HashSet<>();
     /** The peers that have named a run of another directory. */
     private final Set<Long> witnesses = ConcurrentHashMap.newKeySet();
-    /** By peer, the run that it named while it waited for its own first repair. */
+    /** By peer, the unknown run that it named while it waited for its own first repair. */
     private final Map<Long, Run> excused = new ConcurrentHashMap<>();
     /** By peer, when it first said that an unknown run of this member is alive. */
     private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
@@ -211,7 +211,7 @@ public final class LossCheck {
      * an older copy, or may have met this member while both lacked their volumes. It has been in no quorum since.
      */
     public void receiveReport(long peer, Report report) {
-        if (ledger.admitsLoss(peer, report)) {
+        if (ledger.admitsLoss(peer, report) && !file.saved().remembers(report.known())) {
             excused.put(peer, report.known());
         }
         peerKnows(peer, report.known());
@@ -269,8 +269,9 @@ public final class LossCheck {
         }
         forEach(answer.electorates(), (group, voters) -> group.firstEntries().peerNames(voters));
         if (counts(answer)) {
+            RecoveryAnswer proof = excused.containsKey(peer) ? withoutPromises(answer) : answer;
             forEach(answer.promises(), (group, promise) -> {
-                if (group.votingRight().receiveAnswer(peer, answer)) {
+                if (group.votingRight().receiveAnswer(peer, proof)) {
                     recordOlderCopy(group);
                 }
             });
@@ -279,6 +280,14 @@ public final class LossCheck {
         answer.voterIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
                 .filter(group -> group.votingRight().state() == State.LOST_DATA && !file.isFull())
                 .forEach(group -> OlderRepair.storeRole(file, group.id()));
+    }
+
+    /* Those promises belong to the excused run. */
+    private static RecoveryAnswer withoutPromises(RecoveryAnswer answer) {
+        Map<Long, EntryId> none = new HashMap<>(answer.promises());
+        none.replaceAll((group, promise) -> EntryId.ZERO);
+        return new RecoveryAnswer(answer.known(), answer.isAlive(), none, answer.voterIn(),
+                answer.strangerIn(), answer.electorates(), answer.bindings());
     }
 
     private <T> void forEach(Map<Long, T> byGroup, BiConsumer<Recovery, T> action) {

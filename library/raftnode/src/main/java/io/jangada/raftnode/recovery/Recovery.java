@@ -1,8 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.recovery;
 
+import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.AlreadyBegunException;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.Member;
@@ -96,6 +98,14 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
         votingRight.advance();
         if (!bindings.isSaved()) { // Now, since a snapshot cannot wait for free space.
             saveBindings();
+        }
+    }
+
+    /** Lets this leader hear a refusal by {@link FirstEntries}. The core ignores one for an index that the peer has acknowledged before. */
+    public void startRefused(long peer, long index) {
+        Progress progress = group.core().status().progress().get(peer);
+        if (progress != null && index > 0 && progress.match() == index) {
+            effects.accept(new GroupEffect.StepCore(new LocalEvent.PeerForgot(peer)));
         }
     }
 

@@ -227,6 +227,9 @@ public sealed interface GroupEvent {
     /** The peers' answers have advanced this member's recovery, and it may vote or not. */
     record RecoveryAdvanced(boolean votes) implements FromPeers, Quiet, EvenIfStopped {}
 
+    /** {@code peer} has refused the entries after {@code index}, where the log begins. */
+    record StartRefused(long peer, long index) implements FromPeers {}
+
     /** The {@code report} of {@code peer} names a loss of data. */
     record LossReported(long peer, GroupReport report) implements FromPeers, Quiet {}
 
