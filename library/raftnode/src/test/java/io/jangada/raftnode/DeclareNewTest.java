@@ -125,7 +125,8 @@ class DeclareNewTest {
                 hosts.destroy(1, 1);
                 start(ALL, 1);
             }
-            default -> {}
+            default -> {
+            }
         }
         start(ALL, 2, 3);
 

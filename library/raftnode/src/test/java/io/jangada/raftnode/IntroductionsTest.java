@@ -339,7 +339,8 @@ class IntroductionsTest {
         run(Duration.ofMillis(50));
 
         assertThat(listener.messages)
-                .contains(new RecoveryAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of(), Map.of()));
+                .contains(new RecoveryAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of(),
+                        Map.of()));
     }
 
     @Test

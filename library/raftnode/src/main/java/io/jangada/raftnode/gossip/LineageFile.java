@@ -11,6 +11,7 @@ import java.util.Map;
 
 /** The file of the {@link ValidGenerations}. A host that knows of no recovery has none. The methods block; one thread writes at a time. */
 record LineageFile(Disk disk, Path directory, WalIdentity owner) {
+
     static final String NAME = "recoveries";
 
     /** Reads the lineages by group. */

@@ -85,14 +85,16 @@ public final class PeerRecovery {
             Consumer<GroupEffect> effects, GroupStorage storage, VotingRight.Start start,
             Bindings bindings, Supplier<BasicStatus> core) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
-                (level, event, id) -> group.level(level, event), losses, bindings, check::knowsMissingRun,
+                (level, event, id) -> group.level(level, event), losses, bindings,
+                check::knowsMissingRun,
                 scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
                         && Generations.isEmptyStart(core.get().last()));
         return new Recovery(group, inbox, atOnce, fence, storage, right,
                 new Acknowledgements(bindings, ledger::lacksBindings),
-                new Rejoin(group, effects, bindings, new OlderRepair(group, effects, bindings, ledger)),
+                new Rejoin(group, effects, bindings,
+                        new OlderRepair(group, effects, bindings, ledger)),
                 bindings, new FirstEntries(group, inbox, right), fileWork, effects);
     }
 

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
         StoredMembers members, LongFunction<SessionUse> sessionUse, PromiseLedger ledger,
-        LossScope lossScope, BindingsFile bindings, ValidGenerations generations, BooleanSupplier closing) {
+        LossScope lossScope, BindingsFile bindings, ValidGenerations generations,
+        BooleanSupplier closing) {
 
     StoredGroup stored(long group) {
         return writer.stored(group);

@@ -75,7 +75,8 @@ public record MessageGate(RunningNode<?> node) {
     private Message withProvenCommit(Message.Heartbeat beat) {
         return node.node.status().last().term() == beat.term()
                 ? beat
-                : new Message.Heartbeat(beat.from(), beat.to(), beat.term(), 0, beat.readPosition());
+                : new Message.Heartbeat(beat.from(), beat.to(), beat.term(), 0,
+                        beat.readPosition());
     }
 
     private boolean post(Message message) {
@@ -99,7 +100,8 @@ public record MessageGate(RunningNode<?> node) {
     Optional<SnapshotSink> openSnapshot(long from, SnapshotOffer offer) throws IOException {
         Message.InstallSnapshot header = offer.header();
         boolean maySend = header.from() == from || node.group.members().contains(from);
-        if (node.group.isStopped() || header.to() != node.group.memberId() || !maySend || node.host.ledger.isRefused(from)
+        if (node.group.isStopped() || header.to() != node.group.memberId() || !maySend
+                || node.host.ledger.isRefused(from)
                 || node.recovery.votingRight().isOnItsOwn()
                 || node.recovery.fence().incoming(header) == null) {
             return Optional.empty();

@@ -275,7 +275,7 @@ public final class RunningNode<R> {
         return new RaftStatus(group.memberId(), own.isStopped() ? own.leader() : soft.leader(),
                 basic.hardState().term(), own.isStopped() ? own.role() : soft.role(),
                 basic.hardState().commit(), applier.index(), basic.last(), own.firstIndex(),
-                own.confState(), proposals.count(), reads.count(), 
+                own.confState(), proposals.count(), reads.count(),
                 own.votes() && !recovery.isUnderRepair(own), group.isStopped());
     }
 

@@ -320,7 +320,8 @@ public final class GroupLog implements GroupPart, WalClient {
         }
         HardState next = append.hardState();
         if (!next.isEmpty()) {
-            boolean isOfUnusedLog = append.entries().isEmpty() && next.commit() > storage.lastIndex();
+            boolean isOfUnusedLog = append.entries().isEmpty()
+                    && next.commit() > storage.lastIndex();
             storage.setHardState(isOfUnusedLog
                     ? new HardState(next.term(), next.vote(), storage.lastIndex())
                     : next);

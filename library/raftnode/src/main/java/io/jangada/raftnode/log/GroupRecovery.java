@@ -90,7 +90,8 @@ public final class GroupRecovery {
         public boolean mayHaveLed(long member) {
             long vote = storage.initialState().hardState().vote();
             return !lacksState
-                    && (vote == member || (vote == 0 && storage.lastIndex() >= storage.firstIndex()));
+                    && (vote == member
+                            || (vote == 0 && storage.lastIndex() >= storage.firstIndex()));
         }
     }
 

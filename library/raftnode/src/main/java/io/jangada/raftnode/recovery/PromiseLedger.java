@@ -144,7 +144,7 @@ public final class PromiseLedger {
             reply.accept(new PagesWanted());
         }
         accept(peer, report, answer -> {
-            if (!answer.promises().isEmpty() || !answer.voterIn().isEmpty() 
+            if (!answer.promises().isEmpty() || !answer.voterIn().isEmpty()
                     || !answer.bindings().isEmpty() || !isAcceptable(peer, report)
                     || answer.isAlive()) {
                 reply.accept(answer);
@@ -201,7 +201,8 @@ public final class PromiseLedger {
 
     private boolean isAcceptable(long peer, Report report) {
         Run known = recorded(peer);
-        return known.equals(report.run()) || known.equals(report.follows()) || known.equals(Run.NONE);
+        return known.equals(report.run()) || known.equals(report.follows())
+                || known.equals(Run.NONE);
     }
 
     private Optional<Run> alive(long peer) {

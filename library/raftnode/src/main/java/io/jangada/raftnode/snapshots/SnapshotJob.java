@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param isPersistent whether the state machine has its own storage. It then needs a file only if that {@code isForPeer}
  * @param waiting shows the job until it gets its state
  */
-record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindings, SnapshotStore store,
+record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindings,
+        SnapshotStore store,
         @Nullable FileSets sets, boolean isPersistent, boolean isForPeer, Meters meters,
         Meters.Meter waiting) implements Consumer<StateSnapshot> {
 

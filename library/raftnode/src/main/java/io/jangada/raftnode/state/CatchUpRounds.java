@@ -22,7 +22,8 @@ public final class CatchUpRounds {
         if (roundTick < 0) {
             beginRound(leader);
         }
-        if (leader.match(learner) < roundIndex || !leader.health().isHeard(learner, leader.core())) {
+        if (leader.match(learner) < roundIndex
+                || !leader.health().isHeard(learner, leader.core())) {
             return false;
         }
         boolean wasQuick = leader.nowTick() - roundTick <= roundTicksMax;

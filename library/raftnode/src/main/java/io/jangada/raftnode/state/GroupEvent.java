@@ -274,8 +274,6 @@ public sealed interface GroupEvent {
     /** The apply loop has reached a change of membership, and waits until the core has it. */
     record ChangeCommitted(EntryId id, ConfChange change) implements FromApply {}
 
-    
-
     /** A change that the group itself has proposed has its result. */
     record ChangeEnded() implements FromApply {}
 

@@ -24,18 +24,20 @@ import java.util.function.Function;
  *
  * @param alignmentBytes each half is padded to a multiple of this
  */
-public record MirroredFile(Disk disk, Path directory, String name, WalIdentity owner, int alignmentBytes) {
+public record MirroredFile(Disk disk, Path directory, String name, WalIdentity owner,
+        int alignmentBytes) {
+
     /** Room for hundreds of thousands of groups. */
     public static final int BYTES_MAX = 64 << 20;
     private static final int VERSION = 1;
-    
 
     /**
      * Reads the table, which is empty without a file.
      *
      * @param ifDamaged the consequence and the remedy, for the exception. A file that cannot be read never counts as empty
      */
-    public <T> Map<Long, T> read(Function<FieldReader, T> reader, String ifDamaged) throws IOException {
+    public <T> Map<Long, T> read(Function<FieldReader, T> reader, String ifDamaged)
+            throws IOException {
         if (!disk.exists(path())) {
             return Map.of();
         }
@@ -56,7 +58,8 @@ public record MirroredFile(Disk disk, Path directory, String name, WalIdentity o
         throw new IOException(path() + " is damaged, so " + ifDamaged);
     }
 
-    private <T> Map<Long, T> decode(FieldReader in, Function<FieldReader, T> reader) throws IOException {
+    private <T> Map<Long, T> decode(FieldReader in, Function<FieldReader, T> reader)
+            throws IOException {
         try {
             int version = in.int32();
             if (version != VERSION) {
@@ -74,7 +77,8 @@ public record MirroredFile(Disk disk, Path directory, String name, WalIdentity o
     }
 
     /** Replaces the file durably. */
-    public <T> void write(Map<Long, T> table, BiConsumer<T, FieldWriter> writer) throws IOException {
+    public <T> void write(Map<Long, T> table, BiConsumer<T, FieldWriter> writer)
+            throws IOException {
         FieldWriter out = new FieldWriter().int32(VERSION).int64(owner.clusterId())
                 .int64(owner.memberId());
         out.map(table, row -> writer.accept(row, out));

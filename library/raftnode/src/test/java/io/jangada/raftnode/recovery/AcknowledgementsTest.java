@@ -115,7 +115,8 @@ class AcknowledgementsTest {
     void learnersAcknowledgementsCountBeforeAndAfterAnOlderPromotion() {
         conf = AppliedMembership.of(50, DEMOTED);
         assertThat(acknowledgements.counts(ack(2, 5, 90), lost(TOKEN), conf)).isTrue();
-        bindings.apply(new EntryId(5, 51), RepairEntries.endOfLoss(ConfChangeType.ADD_NODE, 2, TOKEN));
+        bindings.apply(new EntryId(5, 51),
+                RepairEntries.endOfLoss(ConfChangeType.ADD_NODE, 2, TOKEN));
         conf = AppliedMembership.of(51, THREE);
         assertThat(acknowledgements.counts(ack(2, 5, 91), lost(TOKEN), conf)).isTrue();
         assertThat(acknowledgements.counts(ack(2, 5, 91), lost(TOKEN + 1), conf)).isFalse();

@@ -22,6 +22,7 @@ import java.util.Map;
  * @param owesVote whether the member was a voter, and the leader must promote it
  */
 public record Binding(EntryId at, long logId, long token, boolean owesVote) {
+
     /** The binding of a member that was never repaired. */
     public static final Binding NONE = new Binding(EntryId.ZERO, 0, 0, false);
     /** The most bindings in a group. Those of removed members stay, since their IDs may return. A further one replaces the oldest. */
@@ -31,8 +32,6 @@ public record Binding(EntryId at, long logId, long token, boolean owesVote) {
 
     /** In the offer of a snapshot, the address of this reserved member has the bindings. Earlier releases ignore an unknown member. */
     private static final long CARRIER_ID = Stamp.LAST_ID + 1;
-
-    
 
     /** Whether this binding ends the loss {@code lossToken}, on a member that has applied the changes up to {@code appliedIndex}. */
     public boolean ends(long lossToken, long appliedIndex) {

@@ -67,7 +67,8 @@ class PeerMessageTest {
             new PeerMessage.ChangeWanted(-5, 7, new ChangeRequest(ChangeRequest.Verb.UPDATE, 0, 4,
                     ADDRESSES, Duration.ZERO, Bytes.utf8("rack"))),
             new ReportPage(9, 2, true, BOUND, Set.of(-1L)),
-            new RecoveryAnswer(new Run(3, 9), true, RECOVERY_ANSWER.promises(), Set.of(1L), Set.of(2L),
+            new RecoveryAnswer(new Run(3, 9), true, RECOVERY_ANSWER.promises(), Set.of(1L),
+                    Set.of(2L),
                     RECOVERY_ANSWER.electorates(),
                     Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true))),
             refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
@@ -317,7 +318,8 @@ class PeerMessageTest {
                 new RecoveryAnswer(Run.NONE, true, byGroup(all.size(), EntryId.ZERO),
                         Set.copyOf(numbers(512)), all, // A member reports at most so many losses.
                         byGroup(RecoveryAnswer.ELECTORATES_BYTES_MAX / electorateBytes,
-                                new Electorate(1, Set.of(1L))), Map.of())));
+                                new Electorate(1, Set.of(1L))),
+                        Map.of())));
     }
 
     @Test
