@@ -21,6 +21,7 @@ What the model leaves out:
   - Each new disk knows of its loss, and no disk is a copy. Recovery.tla has the detection.
   - An election is one step. The receiver of a message knows the log of its sender.
   - There are no snapshots, and no other changes of membership.
+  - Liveness: BindingLiveness.tla has it. Promotion.tla has the catch-up.
 *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
@@ -81,7 +82,7 @@ Init ==
 Propose(l, entry) == Len(log[l]) < LogMax /\ log' = [log EXCEPT ![l] = Append(@, entry)]
 
 \* Class: Election
-Elect(c) == \E Q \in SUBSET {p \in Processes : MemberOf(p) # MemberOf(c)} :
+Elect(c, reachable) == \E Q \in SUBSET {p \in reachable : MemberOf(p) # MemberOf(c)} :
     LET next == term[c] + 1
         all == Q \cup {c} IN
     /\ MayVote(c) /\ applied[c] = commit[c] /\ MemberOf(c) \in Voters(c) /\ next <= TermMax
@@ -152,7 +153,7 @@ Promote(l) ==
     /\ UNCHANGED <<term, commit, applied, leads, acked, lost, logId, committed>>
 
 Next == \E p \in Processes :
-    \/ Elect(p) \/ Command(p) \/ Advance(p) \/ Apply(p) \/ Promote(p)
+    \/ Elect(p, Processes) \/ Command(p) \/ Advance(p) \/ Apply(p) \/ Promote(p)
     \/ \E q \in Processes : Replicate(p, q) \/ Demote(p, q)
 
 Spec == Init /\ [][Next]_vars
@@ -165,11 +166,17 @@ OneLeaderATerm == \A p, q \in leads : term[p] = term[q] => p = q
 NothingCommittedIsLost == \A p \in Processes : \A i \in 1..Len(committed) :
     (i <= commit[p] \/ (p \in leads /\ term[p] > committed[i].term)) => i <= Len(log[p]) /\ log[p][i] = committed[i].entry
 
+(* Peers could not tell two such logs apart, and would count both. *)
+OneLogAnId == \A p, q \in OfA \ lost : logId[p] = logId[q] => p = q
+
 (* No wipe makes the group forget that A must vote again. *)
 TheRoleIsKept == Last(committed).entry.votes \/ Last(committed).entry.owed
 
 (* A voter that still has its loss would need a second repair after a restart, which a group of two cannot make. *)
 APromotedLogVotes == Last(committed).entry.votes => \E p \in OfA \ lost : logId[p] = Last(committed).entry.bound
+
+(* For TLC: an action constraint that keeps the models with a second wipe small. *)
+AppliesAtOnce == applied # commit => applied' # applied
 
 Symmetry == Permutations(Others) \cup Permutations(Spares)
 ================================================================================

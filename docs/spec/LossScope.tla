@@ -3,7 +3,7 @@
 Which groups a loss of data covers, on hosts that live long: docs/internals/recovery.md says the same in words.
 
 Groups move away from their founders, split, and are created after a loss. Disks are replaced in turn, and a program may start any group
-with its first configuration at any time. Recovery.tla has the elections and the repair of one group in detail.
+with its first configuration at any time. Binding.tla has the elections and the repair of one group in detail.
 
 The guards. Without any one of them TLC finds a leader that lacks a committed entry:
   keep      Only a committed entry ends a loss. It does not end because the other founders do not remember the group.
@@ -12,11 +12,14 @@ The guards. Without any one of them TLC finds a leader that lacks a committed en
   parent    A split proves that its child is new only if the parent has no loss on this host.
   once      The program declares a group new only when it creates the group, and not at each start.
   witness   A member exchanges votes only with peers that have answered its question about lost data.
+  host      A promise that one group lacks is a loss in all groups of the host.
+  founder   The proof of a loss is durable also where the member takes itself for the only voter, as a sole founder does on a new disk.
 
 What the model leaves out:
   - An election and the commit of one entry are one step. So each log is a prefix of the committed entries, and a number stands for it.
   - One host at a time has a loss that it has not noticed. Each peer that runs one of its groups knows its earlier run, and it votes
     alone in no group meanwhile. ADR 5 lists the losses that go unnoticed otherwise.
+  - The program spares a group in which the disk shows an only voter, until a peer of that group proves the loss. ADR 5 lists that too.
   - Generations: each counts as a group of its own. RecoveryInPlace.tla keeps them apart.
 *)
 EXTENDS Integers, Sequences, FiniteSets, TLC
@@ -28,7 +31,7 @@ CONSTANTS
     Copies,      \* whether a disk may return as an older copy, and not only empty
     Guards, LogMax, LossesMax
 
-ASSUME Guards \subseteq {"keep", "remember", "stored", "parent", "once", "witness"}
+ASSUME Guards \subseteq {"keep", "remember", "stored", "parent", "once", "witness", "host", "founder"}
 
 Hosts == Founders \cup Successors
 Groups == IF Splits THEN {"parent", "child"} ELSE {"parent"}
@@ -141,11 +144,20 @@ Notice(h) == \E running \in SUBSET Stored(h) :
     /\ lost' = [lost EXCEPT ![h] = IF "stored" \in Guards THEN Stored(h) ELSE running]
     /\ UNCHANGED <<log, losses, committed, forked>>
 
+(* The copy of a running disk remembers the last run. Only a promise in some group g gives it away. *)
+\* Class: LossCheck
+NoticeCopy(h, g) ==
+    /\ Copies /\ past[h] = "unnoticed" /\ g \in Stored(h) /\ log[h][g] < Len(committed[g])
+    /\ past' = [past EXCEPT ![h] = IF "host" \in Guards THEN "lost" ELSE "whole"]
+    /\ lost' = [lost EXCEPT ![h] = IF "host" \in Guards THEN Stored(h) ELSE {g}]
+    /\ UNCHANGED <<log, losses, committed, forked>>
+
 \* Class: MemberRecord
 Restart(h) ==
     /\ past[h] = "lost"
     /\ past' = [past EXCEPT ![h] = IF "remember" \in Guards THEN @ ELSE "whole"]
-    /\ UNCHANGED <<log, lost, losses, committed, forked>>
+    /\ lost' = [lost EXCEPT ![h] = {g \in @ : "founder" \in Guards \/ Voters(h, g) # {h}}]
+    /\ UNCHANGED <<log, losses, committed, forked>>
 
 EndLoss(h, g) ==
     /\ g \in lost[h] /\ lost' = [lost EXCEPT ![h] = @ \ {g}]
@@ -165,7 +177,7 @@ Withdraw(h, g) ==
 Next == \E h \in Hosts :
     \/ DeclareNew(h) \/ LoseData(h) \/ Notice(h) \/ Restart(h)
     \/ \E g \in Groups :
-        \/ Begin(h, g) \/ Withdraw(h, g)
+        \/ Begin(h, g) \/ NoticeCopy(h, g) \/ Withdraw(h, g)
         \/ \E kind \in {"write", "move", "split"} : Commit(h, g, kind)
         \/ \E l \in Hosts : Replay(l, h, g) \/ InstallSnapshot(l, h, g) \/ Repair(l, h, g)
 

@@ -1,6 +1,9 @@
 ------------------------------- MODULE Recovery -------------------------------
 (*
-Changes of membership, and members that lose data: docs/internals/recovery.md says the same in words.
+Changes of membership, and how a member detects that it has lost data: docs/internals/recovery.md says the same in words.
+
+The repair here is that of the class OlderRepair, which a leader follows while a member runs 0.5.0 or an earlier release. Its promotion
+ends the loss, and it binds no log. Binding.tla has the repair among later releases.
 
 A vote and an acknowledgement are promises (Raft thesis 3.6, 3.8). A member whose disk was wiped, damaged or put back to an older copy does
 not remember all of its promises. It must make no new ones before the leader has made it a learner, and then a voter again.
@@ -22,6 +25,8 @@ The guards. Without any one of them TLC finds two leaders of a term, a committed
 What the model leaves out:
   - An action reads one member and changes another, as a message does that arrives at once. A message that is lost is an action that does
     not happen. Votes and acknowledgements still count after their sender has lost its disk.
+  - A member has one process, and a replaced disk never returns. This repair is not safe otherwise.
+  - A peer records each new run at once. Witness.tla has the runs that are provisional.
   - All running peers answer a member that asks. The program waits only a moment for those beyond a majority.
   - An older copy is from an earlier run. The program also finds most copies from the same run, by the promises that peers remember.
   - There is one group. Groups share only the runs of their hosts, and each asks for itself. LossScope.tla has groups that move and split.
@@ -242,8 +247,11 @@ Confirm(p, m) ==
     /\ unaware' = [unaware EXCEPT ![m] = @ \ {p}]
     /\ UNCHANGED <<disk, volatile, copy, calm, faults, lostIn, drawn, changes, committed>>
 
-(* The leader makes a member that has lost data a learner, and a voter again once it has caught up. An only voter leaves it a learner. *)
-\* Class: Rejoin
+(*
+The leader makes a member that has lost data a learner, and a voter again once it has caught up. An only voter first ends the loss; the
+promotion is then an ordinary Change.
+*)
+\* Class: OlderRepair
 Rejoin(l, m) ==
     /\ MayChange(l) /\ state[m] = "LOST_DATA" /\ l \notin unaware[m] \cup {m} /\ ~Promotes(disk[l].log, applied[l], m)
     /\ IF m \in Voters(l)

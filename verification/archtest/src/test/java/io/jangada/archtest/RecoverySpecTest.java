@@ -100,7 +100,8 @@ class RecoverySpecTest {
     @CsvSource(delimiter = ';', value = {"keep; OneLossIsHarmless;" + MOVES,
         "remember; NothingCommittedIsLost;" + GROWS, "stored; NothingCommittedIsLost;" + GROWS,
         "parent; NothingCommittedIsLost;" + SPLITS, "once; NothingCommittedIsLost;" + GROWS,
-        "witness; NothingCommittedIsLost;" + MOVES})
+        "witness; NothingCommittedIsLost;" + MOVES, "host; NothingCommittedIsLost;" + SPLITS,
+        "founder; NothingCommittedIsLost;" + GROWS})
     void theScopeOfALossNeedsEachGuard(String guard, String broken, String constants)
             throws Exception {
         assertLossScopeRefutes(broken, without(with(model("LossScope.cfg"), constants), guard));
@@ -180,6 +181,78 @@ class RecoverySpecTest {
                 .contains("Invariant " + broken + " is violated");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"BindingLiveness", "Witness", "FirstEntries", "Promotion"})
+    void repairKeepsItsPromises(String name) throws Exception {
+        assertThat(check(name, model(name + ".cfg"))).contains(HOLDS);
+    }
+
+    @Test
+    void twoProcessesOfOneMemberLoseNothing() throws Exception {
+        assertThat(check("Binding", model("Binding.cfg"))).contains(HOLDS);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    void secondWipeLosesNothing() throws Exception {
+        assertThat(check("Binding", secondWipe())).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource({"token, OneLogAnId", "role, TheRoleIsKept"})
+    void secondWipeNeedsEachGuard(String guard, String broken) throws Exception {
+        assertThat(check("Binding", without(secondWipe(), guard)))
+                .contains("Invariant " + broken + " is violated");
+    }
+
+    private static String secondWipe() throws IOException {
+        return with(model("Binding.cfg"), "Spares = {a2,a3}, TermMax = 1")
+                + "ACTION_CONSTRAINT AppliesAtOnce\n";
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    void repairEndsAfterASecondWipeOnlyIfTheRoleIsKept() throws Exception {
+        String model = with(model("BindingLiveness.cfg"), "Spares = {a2,a3}, TermMax = 1")
+                + "ACTION_CONSTRAINT AppliesAtOnce\n";
+        assertThat(check("BindingLiveness", model)).contains(HOLDS);
+        assertThat(check("BindingLiveness", without(model, "role")))
+                .contains("Temporal properties were violated");
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource(delimiter = ';', textBlock = """
+            Binding;      bind;        OneLeaderATerm is violated
+            Binding;      view;        OneLeaderATerm is violated
+            Binding;      yield;       OneLeaderATerm is violated
+            Binding;      abstain;     OneLeaderATerm is violated
+            Binding;      report;      APromotedLogVotes is violated
+            Witness;      provisional; NoFalseLoss is violated
+            Witness;      excuse;      NoFalseLoss is violated
+            Witness;      doubt;       NoFalseLoss is violated
+            Witness;      state;       NoFalseLoss is violated
+            FirstEntries; changed;     TheVotersAgree is violated
+            FirstEntries; dispute;     TheVotersAgree is violated
+            FirstEntries; answer;      TheVotersAgree is violated
+            Promotion;    leader;      AddLearnerCostsNoVote is violated
+            Promotion;    recheck;     AddLearnerCostsNoVote is violated
+            Promotion;    rounds;      Temporal properties were violated
+            Promotion;    quick;       ANewVoterIsClose is violated
+            """)
+    void repairNeedsEachGuard(String name, String guard, String verdict) throws Exception {
+        assertThat(check(name, without(model(name + ".cfg"), guard))).contains(verdict);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    void repairMakesAFalseWitnessOnlyIfTwoMembersAreLate() throws Exception {
+        String model = with(model("Witness.cfg"), "Repairs = TRUE");
+        assertThat(check("Witness", with(model, "Late = {a}"))).contains(HOLDS);
+        assertThat(check("Witness", model)).contains("NoFalseLoss is violated");
+    }
+
     private static String model(String file) throws IOException {
         return Files.readString(spec().resolve(file));
     }
@@ -205,8 +278,12 @@ class RecoverySpecTest {
     /** What TLC says of the specification {@code name} in {@code model}. */
     private String check(String name, String model) throws Exception {
         Files.writeString(work.resolve(name + ".cfg"), model);
-        Files.copy(spec().resolve(name + ".tla"), work.resolve(name + ".tla"),
-                StandardCopyOption.REPLACE_EXISTING);
+        try (var modules = Files.newDirectoryStream(spec(), "*.tla")) {
+            for (Path module : modules) {
+                Files.copy(module, work.resolve(module.getFileName()),
+                        StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
         Path output = work.resolve("output");
         Process tlc = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

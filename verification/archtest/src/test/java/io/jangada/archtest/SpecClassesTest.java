@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The models in docs/spec lead to the code: the line above each action names its class, or "none" for the environment. */
 class SpecClassesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"Recovery", "LossScope", "Founding", "RecoveryInPlace"})
+    @ValueSource(strings = {"Recovery", "LossScope", "Founding", "RecoveryInPlace", "Binding",
+        "Witness", "FirstEntries", "Promotion"})
     void eachActionNamesAClassOfTheLibrary(String name) throws IOException {
         String spec = Files.readString(Checkout.ROOT.resolve("docs/spec/" + name + ".tla"));
         List<String> files = Checkout.files(Checkout.ROOT.resolve("library")).stream()

@@ -1,0 +1,109 @@
+------------------------------- MODULE Witness -------------------------------
+(*
+A false loss is undone: docs/internals/recovery.md says the same in words.
+
+Members start once before their volumes are mounted, or without the storage of their state machines. Then they start with all their data.
+
+The guards. Without any one of them TLC finds a recorded loss on a directory that has lost nothing:
+  provisional  A peer keeps the old run while the new one waits for its first repair.
+  excuse       A peer that admits its own loss is no witness of another's.
+  doubt        Nor is a peer whose own run the member does not accept.
+  state        A missing state beside an intact log is not recorded as a loss.
+
+What the model leaves out:
+  - Logs and elections. A repair is one step; Binding.tla shows that the replaced directory does not count after it.
+  - There is one group, and no directory is a copy. A report and its answer are one step, and each side has the other's newest report.
+*)
+EXTENDS Naturals, FiniteSets
+
+CONSTANTS
+    Members,
+    Late,     \* those that may start without their data
+    Repairs,  \* whether a leader may repair them meanwhile
+    Guards
+
+ASSUME Guards \subseteq {"provisional", "excuse", "doubt", "state"}
+
+VARIABLES
+    run,       \* 1 at first, 2 while something is missing, and 3 after that
+    missing,   \* "nothing", "volume" or "state"
+    disk,      \* for each member, its "true" directory and the "empty" one
+    answered,  \* the peers that have recorded each member's run
+    repaired   \* history, which no member reads
+
+vars == <<run, missing, disk, answered, repaired>>
+
+None == 0
+Directory(first, peers) == [runs |-> {first}, lostRuns |-> {}, hasLoss |-> FALSE, known |-> [p \in Members |-> peers]]
+Place(m) == IF missing[m] = "volume" THEN "empty" ELSE "true"
+Dir(m) == disk[m][Place(m)]
+
+IsMajority(S) == 2 * Cardinality(S) > Cardinality(Members)
+Votes(m) == ~Dir(m).hasLoss /\ missing[m] # "state" /\ IsMajority(answered[m] \cup {m})
+
+AdmitsLoss(m, p) == Dir(m).hasLoss /\ Dir(p).known[m] \in Dir(m).lostRuns
+MayFollow(m, p) ==
+    \/ Dir(p).known[m] \in Dir(m).runs \cup Dir(m).lostRuns \cup {None}
+    \/ "excuse" \in Guards /\ AdmitsLoss(p, m)
+
+Init ==
+    /\ run = [m \in Members |-> 1] /\ missing = [m \in Members |-> "nothing"]
+    /\ disk = [m \in Members |-> [true |-> Directory(1, 1), empty |-> Directory(2, None)]]
+    /\ answered = [m \in Members |-> Members \ {m}] /\ repaired = {}
+
+Start(m, number, what) ==
+    /\ m \in Late /\ run[m] = number - 1 /\ run' = [run EXCEPT ![m] = number]
+    /\ missing' = [missing EXCEPT ![m] = what] /\ answered' = [answered EXCEPT ![m] = {}]
+    /\ UNCHANGED repaired
+
+\* Class: none
+StartEmpty(m) == Start(m, 2, "volume") /\ UNCHANGED disk
+
+\* Class: GroupRecovery
+StartWithoutState(m) ==
+    /\ Start(m, 2, "state")
+    /\ disk' = [disk EXCEPT ![m].true.runs = @ \cup {2}, ![m].true.hasLoss = @ \/ "state" \notin Guards]
+
+\* Class: none
+StartWhole(m) == Start(m, 3, "nothing") /\ disk' = [disk EXCEPT ![m].true.runs = @ \cup {3}]
+
+\* Class: PromiseLedger
+Accept(p, m) ==
+    /\ MayFollow(m, p) /\ ("provisional" \in Guards => ~AdmitsLoss(m, p))
+    /\ disk' = [disk EXCEPT ![p][Place(p)].known[m] = run[m]]
+    /\ answered' = [answered EXCEPT ![m] = @ \cup {p}]
+    /\ UNCHANGED <<run, missing, repaired>>
+
+\* Class: LossCheck
+RecordLoss(m, p) ==
+    /\ ~MayFollow(m, p) /\ ("doubt" \in Guards => MayFollow(p, m))
+    /\ disk' = [disk EXCEPT ![m][Place(m)].hasLoss = TRUE, ![m][Place(m)].lostRuns = @ \cup {Dir(p).known[m]}]
+    /\ UNCHANGED <<run, missing, answered, repaired>>
+
+\* Class: Rejoin
+Repair(m) ==
+    /\ Repairs /\ Dir(m).hasLoss
+    /\ IsMajority({p \in Members : Votes(p) /\ (Place(p) = "true" \/ p \in repaired)})
+    /\ disk' = [disk EXCEPT ![m][Place(m)].hasLoss = FALSE]
+    /\ repaired' = repaired \cup {m}
+    /\ UNCHANGED <<run, missing, answered>>
+
+Next == \E m \in Members :
+    \/ StartEmpty(m) \/ StartWithoutState(m) \/ StartWhole(m) \/ Repair(m)
+    \/ \E p \in Members \ {m} : Accept(p, m) \/ RecordLoss(m, p)
+
+Spec == Init /\ [][Next]_vars /\ WF_vars(Next)
+
+------------------------------------------------------------------------------------------------------------------------------------------
+(* Promises to users *)
+
+(*
+TLC refutes this if two members are late and one of them is repaired. Its new directory may know only the other's empty one, and is a
+witness again. The other member then needs a repair too.
+*)
+NoFalseLoss == \A m \in Members \ repaired : ~disk[m].true.hasLoss
+
+AnEmptyDirectoryIsNoticed == \A m \in Members \ repaired : Place(m) = "empty" => Dir(m).hasLoss \/ answered[m] \subseteq Late
+
+AllVoteAgain == <>[](\A m \in Members : Votes(m))
+================================================================================
