@@ -63,6 +63,10 @@ record RepairChecks(RepairCluster cluster) {
         List<RepairHost> leftovers = cluster.relocation(group).leftovers();
         RepairHost host = cluster.bed.chance
                 .oneOf(leftovers.isEmpty() ? cluster.hosts(group) : leftovers);
+        if (!leftovers.isEmpty()) { // The other former hosts would tell the member of its removal.
+            cluster.hosts.stream().filter(other -> !group.voters.contains(other.id))
+                    .forEach(other -> other.machine().crash());
+        }
         host.bringBack();
         checkMajorities();
         if (host.isDamaged() || !reachesLeader(host, group)) {

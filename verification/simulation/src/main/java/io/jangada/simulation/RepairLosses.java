@@ -69,6 +69,9 @@ final class RepairLosses {
             return;
         }
         if (host.copy().isEmpty()) {
+            if (host.isDamaged()) { // A group with a stored loss cannot prove that the disk is an older copy (ADR 5).
+                checks.settle();
+            }
             host.takeCopy();
             return;
         }
