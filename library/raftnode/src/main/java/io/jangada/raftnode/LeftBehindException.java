@@ -4,7 +4,8 @@ package io.jangada.raftnode;
 /**
  * The reason why a group stops on a member that led it alone: the group has other members, and they
  * have continued without this one. This happens if the member's data directory was emptied, or is a
- * copy from before the others were added. The writes that the member accepted alone are not part of
+ * copy from before the others were added. It also happens if a majority has begun the group again on empty directories.
+ * The writes that the member accepted alone are not part of
  * the group. {@linkplain RaftNode#export Export} them if you need them. Then {@linkplain RaftHost#destroy destroy} the group here, and start it
  * with {@link GroupStart#JOIN} and an empty state.
  */
@@ -15,7 +16,7 @@ public final class LeftBehindException extends RuntimeException {
 
     /** An exception for {@code member}, which has received a message from {@code leader}. */
     public LeftBehindException(long member, long group, Member leader) {
-        super("member " + Long.toHexString(member) + " led group " + group + " alone, but the "
+        super("member " + Long.toHexString(member) + " led group " + group + " alone, or ran it with other empty members, but the "
                 + "group has other members, led by " + Long.toHexString(leader.id()) + ": the "
                 + "data directory was emptied, or is an old copy. Export the group here if you need"
                 + " the writes that it accepted alone. Then destroy this group on this host, and"

@@ -114,6 +114,50 @@ class ReplacedMemberTest {
         hosts.awaitLines(3, 1, "first", "second");
     }
 
+    /** Both histories have the same term, so the leader's log would continue the wrong one. */
+    @Test
+    void repairKeepsNoEntryOfAGroupThatEmptyDirectoriesHaveBegun() throws IOException {
+        hosts.crash(2);
+        hosts.crash(3);
+        MemoryDisk first = restartOn(1, new MemoryDisk());
+        cluster.disks.remove(3L);
+        start(3);
+        hosts.write(1, 1, "wrong");
+        start(2);
+        hosts.pause();
+
+        restartOn(1, first);
+
+        hosts.awaitVote(1, 1);
+        for (int start = 0; start < 2; start++) {
+            hosts.pause();
+            assertThat(hosts.node(3, 1).running().group().status().failure())
+                    .containsInstanceOf(LeftBehindException.class);
+            restartOn(3, cluster.disk(3));
+        }
+        hosts.destroy(1, 3);
+        hosts.start(3, Hosts.config(1, GroupStart.JOIN, 1, 2, 3));
+        hosts.awaitVote(3, 1);
+        hosts.awaitLines(3, 1, "first");
+    }
+
+    /** So a directory looks that release 0.5.0 has repaired after a rollback. */
+    @Test
+    void logThatHasPassedItsBindingWithoutARecordNeedsNoRepair() throws IOException {
+        restartOn(1, new MemoryDisk());
+        hosts.awaitVote(1, 1);
+        writeMany();
+        hosts.pause();
+        hosts.crash(3);
+        hosts.crash(1);
+        cluster.disk(1).delete(BINDINGS);
+
+        start(1);
+
+        hosts.awaitVote(1, 1);
+        hosts.write(2, 1, "with its acknowledgement");
+    }
+
     @Test
     void membersVoteOnceTheirStatesAreBack() throws IOException {
         Map<Long, Journal> states = new TreeMap<>();

@@ -150,6 +150,7 @@ public final class PeerRecovery {
         Report before = tracked.put(peer, report);
         return before == null || !before.follows().equals(report.follows())
                 || !before.asks().equals(report.asks()) || !before.losses().equals(report.losses())
+                || !before.logIds().equals(report.logIds())
                 || before.isProvisional() != report.isProvisional();
     }
 
@@ -224,7 +225,8 @@ public final class PeerRecovery {
             }
             return null;
         }
-        if (ledger.isRefused(peer) || isForFormerSelf(group, message)) {
+        if (ledger.isRefused(peer) || isForFormerSelf(group, message)
+                || mayBeDisowned(group)) {
             return null;
         }
         /* The answers so far may all be from former members. This peer may be the only one that knows of a loss. */
@@ -240,6 +242,12 @@ public final class PeerRecovery {
         return message instanceof Message.VoteResponse vote
                 ? new Message.VoteResponse(peer, vote.to(), vote.term(), false, vote.committed())
                 : null;
+    }
+
+    /* The next report of the refused peer tells. */
+    private boolean mayBeDisowned(Recovery group) {
+        return group.votingRight().hasUnprovenEntries() && group.members().stream()
+                .anyMatch(peer -> ledger.isRefused(peer) && peers.isConnected(peer));
     }
 
     /* A sole founder on an empty directory may lead in its old term again. Its former followers still forward their requests to it. */

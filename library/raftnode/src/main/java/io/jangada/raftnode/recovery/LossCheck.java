@@ -170,14 +170,14 @@ public final class LossCheck {
         Run follows = known.getOrDefault(peer, Run.NONE);
         return new Report(record.run(), mayFollow(peer, follows) ? follows : Run.NONE,
                 record.peers.getOrDefault(peer, Run.NONE), asks, logs, losses, logIds,
-                record.ranElsewhere(follows) && waitsForFirstRepair());
+                record.ranElsewhere(follows) && (groups.isEmpty() || hasLostAll()),
+                mayFollow(peer, follows) && !record.remembers(follows));
     }
 
     /* An only voter promises nothing to its peers. */
-    private boolean waitsForFirstRepair() {
-        return (groups.isEmpty() || !file.saved().losses.isEmpty())
-                && groups.stream().map(Recovery::votingRight)
-                        .allMatch(right -> right.state() == State.LOST_DATA || right.isAlone());
+    private boolean hasLostAll() {
+        return !file.saved().losses.isEmpty() && groups.stream().map(Recovery::votingRight)
+                .allMatch(right -> right.state() == State.LOST_DATA || right.isAlone());
     }
 
     /** The current report about {@code group}, for a page to {@code peer}. */
@@ -248,7 +248,7 @@ public final class LossCheck {
     public void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
         Run run = answer.known();
         peerKnows(peer, run);
-        if (knowsMissingRun(peer) && ledger.doubts(peer)) {
+        if (knowsMissingRun(peer) && ledger.doubts(peer) && !hasLostAll()) {
             return; // Each doubts the other. This member asks again, until a third one has settled that.
         }
         if (file.saved().ranElsewhere(run) && answer.isAlive()) {

@@ -53,9 +53,18 @@ public final class OlderRepair {
         return group.members().stream().anyMatch(ledger::lacksBindings);
     }
 
-    /** Whether this leader must tell {@code peer} to store that it is a voter. */
+    /** Whether this leader must tell {@code peer} to store that it is a voter. After a binding, that only serves a rollback. */
     boolean mustTellRole(long peer, Report.Loss loss) {
-        return !loss.wasVoter() && group.leads() && isVoter(peer) && isNeeded();
+        return !loss.wasVoter() && group.leads()
+                && (isVoter(peer) ? isNeeded() : bindings.of(peer).owesVote());
+    }
+
+    /**
+     * Whether a member has applied its binding {@code told} under an earlier release: its state was beyond that entry at its start, and the
+     * disk had not {@code stored} it. That release may have repaired the member again without a trace, so the binding proves no loss.
+     */
+    static boolean hasPassed(Binding told, Binding stored, long startIndex) {
+        return stored.logId() < told.logId() && told.logId() <= startIndex;
     }
 
     /** Stores what a leader has told this member about its role, in a group with a loss. */
@@ -69,7 +78,7 @@ public final class OlderRepair {
         Binding binding = bindings.of(peer);
         boolean isOpen = binding.token() != loss.token();
         if (isOpen && (isVoter(peer) || binding.logId() != 0)) {
-            return !mustTellRole(peer, loss);
+            return loss.wasVoter() || !isVoter(peer);
         }
         Waiting before = waiting.get(peer);
         if (before == null || before.token() != loss.token()) {

@@ -167,6 +167,7 @@ public final class PromiseLedger {
         boolean mustWait = keepsRun && !known.equals(report.run())
                 && alive(peer).filter(run -> !run.equals(report.run())).isPresent();
         if (mustWait || !isAcceptable(peer, report)) {
+            disowned(peer, report).forEach(group -> group.votingRight().disowned());
             answer(peer, report, reply);
             return;
         }
@@ -201,8 +202,20 @@ public final class PromiseLedger {
 
     private boolean isAcceptable(long peer, Report report) {
         Run known = recorded(peer);
-        return known.equals(report.run()) || known.equals(report.follows())
-                || known.equals(Run.NONE);
+        return known.equals(report.run()) || known.equals(Run.NONE)
+                || (known.equals(report.follows()) && disowned(peer, report).isEmpty());
+    }
+
+    /*
+     * The groups whose logs may stem from another history. 1. This member and the peer start on empty directories, elect a leader, and
+     * write. 2. The peer returns to its true directory. 3. Both histories use the same terms, so a repair would keep the wrong entries.
+     * This member keeps the disowned run meanwhile, so the proof outlasts a restart.
+     */
+    private List<Recovery> disowned(long peer, Report report) {
+        return report.disowns() && report.follows().equals(recorded(peer))
+                ? groups.stream().filter(group -> group.votingRight().hasUnprovenEntries()
+                        && group.members().contains(peer)).toList()
+                : List.of();
     }
 
     private Optional<Run> alive(long peer) {

@@ -76,6 +76,8 @@ public final class VotingRight {
     private final LogLevels levels;
     private final Losses losses;
     private final Bindings bindings;
+    private final Binding storedBinding;
+    private final long startIndex;
     private final LongPredicate knowsMissingRun;
     private final LongPredicate isCoveredByLoss;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
@@ -96,6 +98,10 @@ public final class VotingRight {
     private volatile long token;
     /** Whether this member has known no other voter since its loss. Written by the node loop, read by any thread. */
     private volatile boolean wasAlone;
+    /** Whether the log may have had entries when the loss began. Written by the node loop, read by any thread. */
+    private volatile boolean hadEntries;
+    /** Written by the node loop, read by any thread. */
+    private volatile boolean isDisowned;
 
     /**
      * @param events learns when the state or the voters may have changed
@@ -117,6 +123,9 @@ public final class VotingRight {
         token = start.token();
         state = losses.has(group) || start.lacksState() ? State.LOST_DATA : State.ASKING;
         wasAlone = start.mayHaveLed();
+        hadEntries = Generations.isPastStart(start.log());
+        storedBinding = bindings.of(start.member());
+        startIndex = membership.get().index();
         isShortfallKnown = losses.has(group);
         hasRecovered = losses.hasRecovered(group);
     }
@@ -187,10 +196,23 @@ public final class VotingRight {
         return state == State.LOST_DATA ? isLeftBehind() : isAlone();
     }
 
-    /** Whether this member has lost data while it was the only voter. No leader can repair it: its own entries may pass for the group's. */
+    /**
+     * Whether this member has lost data, and may have written another history since: as the only voter, or with a run that a peer disowns.
+     * No leader can repair it, because its entries may pass for the group's.
+     */
     public boolean isLeftBehind() {
-        return state == State.LOST_DATA && wasAlone
-                && OnlyVoter.is(start.member(), membership.get().confState());
+        return state == State.LOST_DATA && (isDisowned
+                || (wasAlone && OnlyVoter.is(start.member(), membership.get().confState())));
+    }
+
+    /** Whether this member has lost data, and a repair would continue entries from before it knew that. */
+    public boolean hasUnprovenEntries() {
+        return state == State.LOST_DATA && hadEntries;
+    }
+
+    /** Notes that a peer never had the run with which this member may have written its entries. */
+    void disowned() {
+        isDisowned = true;
     }
 
     /** Takes the next step, if one is due. Called when the group starts, and after each change of members or bindings. */
@@ -205,16 +227,21 @@ public final class VotingRight {
 
     private void checkBinding() {
         Binding binding = bindings.of(start.member());
-        if (state != State.LOST_DATA) {
-            if (binding.logId() > bindings.ownLogId()) {
+        if (state == State.LOST_DATA) {
+            if (binding.ends(token, membership.get().index()) && !isLeftBehind()) {
+                hasRecovered = true;
+                bindings.claim(binding);
+                state = State.RECOVERED;
+                events.accept(new GroupEvent.BindingsDue());
+            }
+        } else if (binding.logId() > bindings.ownLogId()) {
+            if (OlderRepair.hasPassed(binding, storedBinding, startIndex)) {
+                bindings.claim(binding);
+                events.accept(new GroupEvent.BindingsDue());
+            } else {
                 superseded();
                 lost("entry " + binding.logId() + " has bound this member to another log");
             }
-        } else if (binding.ends(token, membership.get().index()) && !isLeftBehind()) {
-            hasRecovered = true;
-            bindings.claim(binding);
-            state = State.RECOVERED;
-            events.accept(new GroupEvent.BindingsDue());
         }
     }
 
@@ -342,6 +369,7 @@ public final class VotingRight {
         }
         token = start.token() + ++lossCount;
         wasAlone = isAlone();
+        hadEntries |= state != State.ASKING;
         losses.add(group);
         state = State.LOST_DATA;
         if (wasAlone) {

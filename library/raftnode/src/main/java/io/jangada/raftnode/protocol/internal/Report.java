@@ -21,9 +21,11 @@ import java.util.TreeSet;
  * @param losses the groups in which the sender has lost data
  * @param logIds by group, the ID of the sender's log, unless that is 0; since version 6
  * @param isProvisional whether the sender has lost the run that it follows, and can promise nothing before a repair; since version 6
+ * @param disowns whether the sender follows a run that it neither had nor has lost; since version 6
  */
 public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,
-        Map<Long, Loss> losses, Map<Long, Long> logIds, boolean isProvisional) {
+        Map<Long, Loss> losses, Map<Long, Long> logIds, boolean isProvisional,
+        boolean disowns) {
 
     /**
      * A loss of data in one group.
@@ -42,7 +44,7 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
     /** A report without the fields of version 6. */
     public Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,
             Map<Long, Loss> losses) {
-        this(run, follows, known, asks, durable, losses, Map.of(), false);
+        this(run, follows, known, asks, durable, losses, Map.of(), false, false);
     }
 
     /** Whether the sender leaves all groups to its pages. To an earlier release, such a report says that the sender votes nowhere. */
@@ -68,7 +70,7 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
                 ids.put(group, report.logId());
             }
         });
-        return new Report(run, follows, known, GroupSet.of(asking), logs, lost, ids, isProvisional);
+        return new Report(run, follows, known, GroupSet.of(asking), logs, lost, ids, isProvisional, disowns);
     }
 
     /** The groups that this report names, in a new sorted set. */
@@ -108,13 +110,13 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
 
     /** Whether a field of version 6 differs from its default. */
     boolean hasTail() {
-        return isProvisional || !logIds.isEmpty();
+        return isProvisional || disowns || !logIds.isEmpty();
     }
 
     /** Writes the fields of version 6, which end a message. */
     void writeTail(FieldWriter out) {
         if (hasTail()) {
-            out.flag(isProvisional).map(logIds, out::int64);
+            out.flag(isProvisional).flag(disowns).map(logIds, out::int64);
         }
     }
 
@@ -123,8 +125,9 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
             return this;
         }
         boolean provisional = in.flag();
+        boolean disowning = in.flag();
         return new Report(run, follows, known, asks, durable, losses,
-                in.map(GroupSet.COUNT_MAX, in::int64), provisional);
+                in.map(GroupSet.COUNT_MAX, in::int64), provisional, disowning);
     }
 
     static Report read(FieldReader in) {

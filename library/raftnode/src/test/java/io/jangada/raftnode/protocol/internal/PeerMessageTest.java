@@ -56,7 +56,7 @@ class PeerMessageTest {
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     private static final Set<Integer> RETIRED_AFTER_V1 = Set.of(3, 4, 5);
     private static final Report BOUND = new Report(REPORT.run(), REPORT.follows(), REPORT.known(),
-            REPORT.asks(), REPORT.durable(), REPORT.losses(), Map.of(1L, 3L), true);
+            REPORT.asks(), REPORT.durable(), REPORT.losses(), Map.of(1L, 3L), true, true);
     /** The kinds to which a later version can add fields. */
     private static final List<PeerMessage> EXTENSIBLE = List.of(new Introduction(BOUND, ADDRESSES,
             3, GroupSet.NONE, 0, Skips.NONE, true, true, true,
