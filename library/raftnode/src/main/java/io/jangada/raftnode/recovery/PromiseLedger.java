@@ -57,6 +57,8 @@ public final class PromiseLedger {
     private final Map<Long, PeerReports> peers = new ConcurrentHashMap<>();
     /** By peer, the run that this member last served. */
     private final Map<Long, Heard> heard = new HashMap<>();
+    /** The peers whose last handled report was acceptable. {@link #isRefused} runs ahead of the answers that wait for the node loop. */
+    private final Set<Long> accepted = new HashSet<>();
     private boolean usesLogsFile;
 
     public PromiseLedger(Peers table, MemberFile file, Groups<Recovery> groups, Disk disk,
@@ -167,10 +169,12 @@ public final class PromiseLedger {
         boolean mustWait = keepsRun && !known.equals(report.run())
                 && alive(peer).filter(run -> !run.equals(report.run())).isPresent();
         if (mustWait || !isAcceptable(peer, report)) {
+            accepted.remove(peer);
             disowned(peer, report).forEach(group -> group.votingRight().disowned());
             answer(peer, report, reply);
             return;
         }
+        accepted.add(peer);
         heard.put(peer, new Heard(report.run(), clock.nanos()));
         withLoss(report).forEach(group -> group.atOnce()
                 .accept(new GroupEvent.LossReported(peer, report.about(group.id()))));
@@ -191,7 +195,7 @@ public final class PromiseLedger {
     /** Whether {@code peer} may run on another directory than the one that this member knows. */
     boolean doubts(long peer) {
         return !recorded(peer).equals(Run.NONE)
-                && (table.introduction(peer) == null || isRefused(peer));
+                && !accepted.contains(peer);
     }
 
     /** Whether {@code report} admits that its directory lacks the run that this member has recorded. */
