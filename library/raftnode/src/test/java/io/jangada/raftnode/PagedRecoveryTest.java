@@ -133,7 +133,8 @@ class PagedRecoveryTest {
         cluster.disks.put(follower, copy);
         start(follower, 2);
         run(20);
-        assertThat(losses()).as("the proof in group 2 covers the host").containsExactlyInAnyOrder(1L, 2L);
+        assertThat(losses()).as("the proof in group 2 covers the host")
+                .containsExactlyInAnyOrder(1L, 2L);
         assertThat(votingCount(follower)).isEqualTo(2);
     }
 

@@ -133,7 +133,10 @@ class ReplacedMemberTest {
             hosts.pause();
             assertThat(hosts.node(3, 1).running().group().status().failure())
                     .containsInstanceOf(LeftBehindException.class);
-            restartOn(3, cluster.disk(3));
+            hosts.lead(2, 1);
+            hosts.crash(3);
+            cluster.loses = parcel -> parcel.from() == 1 && parcel.to() == 3; // The proof is stored.
+            start(3);
         }
         hosts.destroy(1, 3);
         hosts.start(3, Hosts.config(1, GroupStart.JOIN, 1, 2, 3));
@@ -156,6 +159,20 @@ class ReplacedMemberTest {
 
         hosts.awaitVote(1, 1);
         hosts.write(2, 1, "with its acknowledgement");
+    }
+
+    @Test
+    void olderCopyThatKnowsARunOfALostDirectoryIsRepaired() throws IOException {
+        MemoryDisk copy = cluster.disk(3).afterCrash();
+        restartOn(3, cluster.disk(3));
+        restartOn(1, cluster.disk(1));
+        hosts.awaitVote(1, 1);
+        restartOn(1, new MemoryDisk());
+        hosts.awaitVote(1, 1);
+
+        restartOn(3, copy);
+
+        hosts.awaitVote(3, 1);
     }
 
     @Test

@@ -39,6 +39,7 @@ import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.recovery.StrayLogs;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.SnapshotSlots;
 import io.jangada.raftnode.snapshots.Snapshots;
@@ -116,6 +117,7 @@ public final class OpenHost {
     final UnknownGroups unknownGroups;
     final MemberFile memberFile;
     final BindingsFile bindings;
+    final StrayLogs strays;
     final PromiseLedger ledger;
     final LossScope lossScope;
     final PeerRecovery recovery;
@@ -177,7 +179,8 @@ public final class OpenHost {
                 groups::runs);
 
         Groups<Recovery> voting = groups.view(RunningNode::recovery);
-        ledger = new PromiseLedger(peers, memberFile, voting, from.disk(), fileWork, clock);
+        strays = new StrayLogs(memberFile, bindings, voting, writer::stored, fileWork);
+        ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
         lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
                 walLoop, writer::stored, storedMembers::votesAlone);
         recovery = new PeerRecovery(peers, voting, memberFile, ledger, lossScope, clock, fileWork);

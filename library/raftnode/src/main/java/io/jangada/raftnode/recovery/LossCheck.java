@@ -171,7 +171,12 @@ public final class LossCheck {
         return new Report(record.run(), mayFollow(peer, follows) ? follows : Run.NONE,
                 record.peers.getOrDefault(peer, Run.NONE), asks, logs, losses, logIds,
                 record.ranElsewhere(follows) && (groups.isEmpty() || hasLostAll()),
-                mayFollow(peer, follows) && !record.remembers(follows));
+                disowns(peer, follows));
+    }
+
+    /* After a loss in this run, an unknown run is just an earlier one of the lost directory. */
+    private boolean disowns(long peer, Run run) {
+        return run.equals(excused.get(peer)) && !scope.hasFoundLoss();
     }
 
     /* An only voter promises nothing to its peers. */

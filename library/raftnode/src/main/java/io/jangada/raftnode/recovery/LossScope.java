@@ -83,7 +83,12 @@ public final class LossScope {
 
     /** Whether this run has found a loss that covers {@code group}, which has not recovered since. */
     public boolean covers(long group) {
-        return lastLoss == Found.IN_THIS_RUN && !isCleared(group);
+        return hasFoundLoss() && !isCleared(group);
+    }
+
+    /** Whether this run has found a loss. */
+    boolean hasFoundLoss() {
+        return lastLoss == Found.IN_THIS_RUN;
     }
 
     private boolean isCleared(long group) {
@@ -166,7 +171,7 @@ public final class LossScope {
                 || file.saved().losses.getOrDefault(log.group(), false);
     }
 
-    private static boolean hasEntries(StoredGroup log) {
+    static boolean hasEntries(StoredGroup log) {
         return Generations.isPastStart(new EntryId(log.mark().id().term(), log.lastIndex()));
     }
 

@@ -52,6 +52,7 @@ public final class PromiseLedger {
     private final Clock clock;
     private final Executor fileWork;
     private final MemberFile file;
+    private final StrayLogs strays;
     private final PeerLogsFile logsFile;
     private final Groups<Recovery> groups;
     private final Map<Long, PeerReports> peers = new ConcurrentHashMap<>();
@@ -61,12 +62,14 @@ public final class PromiseLedger {
     private final Set<Long> accepted = new HashSet<>();
     private boolean usesLogsFile;
 
-    public PromiseLedger(Peers table, MemberFile file, Groups<Recovery> groups, Disk disk,
+    public PromiseLedger(Peers table, MemberFile file, StrayLogs strays, Groups<Recovery> groups,
+            Disk disk,
             Executor fileWork, Clock clock) {
         this.table = table;
         this.fileWork = fileWork;
         this.clock = clock;
         this.file = file;
+        this.strays = strays;
         this.groups = groups;
         logsFile = new PeerLogsFile(disk, file.path().resolveSibling(PeerLogsFile.NAME));
         Map<Long, Map<Long, EntryId>> more = logsFile.read(file.saved());
@@ -170,7 +173,9 @@ public final class PromiseLedger {
                 && alive(peer).filter(run -> !run.equals(report.run())).isPresent();
         if (mustWait || !isAcceptable(peer, report)) {
             accepted.remove(peer);
-            disowned(peer, report).forEach(group -> group.votingRight().disowned());
+            if (revealsStrayLogs(peer, report)) {
+                strays.mark();
+            }
             answer(peer, report, reply);
             return;
         }
@@ -207,19 +212,12 @@ public final class PromiseLedger {
     private boolean isAcceptable(long peer, Report report) {
         Run known = recorded(peer);
         return known.equals(report.run()) || known.equals(Run.NONE)
-                || (known.equals(report.follows()) && disowned(peer, report).isEmpty());
+                || (known.equals(report.follows()) && !revealsStrayLogs(peer, report));
     }
 
-    /*
-     * The groups whose logs may stem from another history. 1. This member and the peer start on empty directories, elect a leader, and
-     * write. 2. The peer returns to its true directory. 3. Both histories use the same terms, so a repair would keep the wrong entries.
-     * This member keeps the disowned run meanwhile, so the proof outlasts a restart.
-     */
-    private List<Recovery> disowned(long peer, Report report) {
-        return report.disowns() && report.follows().equals(recorded(peer))
-                ? groups.stream().filter(group -> group.votingRight().hasUnprovenEntries()
-                        && group.members().contains(peer)).toList()
-                : List.of();
+    /* The peer repeats its proof only while this member keeps the disowned run. */
+    private boolean revealsStrayLogs(long peer, Report report) {
+        return report.disowns() && report.follows().equals(recorded(peer)) && !strays.areMarked();
     }
 
     private Optional<Run> alive(long peer) {

@@ -100,8 +100,6 @@ public final class VotingRight {
     private volatile boolean wasAlone;
     /** Whether the log may have had entries when the loss began. Written by the node loop, read by any thread. */
     private volatile boolean hadEntries;
-    /** Written by the node loop, read by any thread. */
-    private volatile boolean isDisowned;
 
     /**
      * @param events learns when the state or the voters may have changed
@@ -197,22 +195,17 @@ public final class VotingRight {
     }
 
     /**
-     * Whether this member has lost data, and may have written another history since: as the only voter, or with a run that a peer disowns.
+     * Whether this member has lost data, and may have written another history since: as the only voter, or as {@link StrayLogs} tells.
      * No leader can repair it, because its entries may pass for the group's.
      */
     public boolean isLeftBehind() {
-        return state == State.LOST_DATA && (isDisowned
+        return state == State.LOST_DATA && (bindings.isStray()
                 || (wasAlone && OnlyVoter.is(start.member(), membership.get().confState())));
     }
 
     /** Whether this member has lost data, and a repair would continue entries from before it knew that. */
     public boolean hasUnprovenEntries() {
         return state == State.LOST_DATA && hadEntries;
-    }
-
-    /** Notes that a peer never had the run with which this member may have written its entries. */
-    void disowned() {
-        isDisowned = true;
     }
 
     /** Takes the next step, if one is due. Called when the group starts, and after each change of members or bindings. */

@@ -48,6 +48,11 @@ public final class Bindings {
         return table.own().index();
     }
 
+    /** Whether the log on this disk may stem from another history. */
+    public boolean isStray() {
+        return file.isStray(group);
+    }
+
     /** Records that {@code binding} names the log on this disk. */
     public synchronized void claim(Binding binding) {
         set(new EntryId(binding.at().term(), binding.logId()), table.byMember());
@@ -108,8 +113,7 @@ public final class Bindings {
     }
 
     private void set(EntryId own, Map<Long, Binding> byMember) {
-        table = new BindingsFile.Table(own, byMember);
-        file.put(group, table);
+        table = file.put(group, own, byMember);
     }
 
     public boolean isSaved() {

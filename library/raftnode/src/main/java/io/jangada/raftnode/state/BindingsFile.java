@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair has no file. Thread-safe:
@@ -28,20 +29,23 @@ public final class BindingsFile {
      * The bindings of one group.
      *
      * @param own the entry that has bound this member to the log on this disk
+     * @param isStray whether that log may stem from another history, so that no repair may bind it
      */
-    record Table(EntryId own, Map<Long, Binding> byMember) {
-        static final Table EMPTY = new Table(EntryId.ZERO, Map.of());
+    record Table(EntryId own, Map<Long, Binding> byMember, boolean isStray) {
+
+        static final Table EMPTY = new Table(EntryId.ZERO, Map.of(), false);
 
         Table {
             byMember = Map.copyOf(byMember);
         }
 
         void write(FieldWriter out) {
-            out.entryId(own).map(byMember, one -> one.write(out));
+            out.entryId(own).map(byMember, one -> one.write(out)).flag(isStray);
         }
 
         static Table read(FieldReader in) {
-            return new Table(in.entryId(), in.map(Binding.COUNT_MAX, () -> Binding.read(in)));
+            return new Table(in.entryId(), in.map(Binding.COUNT_MAX, () -> Binding.read(in)),
+                    in.flag());
         }
     }
 
@@ -62,8 +66,26 @@ public final class BindingsFile {
         return tables.getOrDefault(group, Table.EMPTY);
     }
 
-    void put(long group, Table table) {
-        tables.compute(group, (id, before) -> table.equals(Table.EMPTY) ? null : table);
+    /** Returns the new table. */
+    Table put(long group, EntryId own, Map<Long, Binding> byMember) {
+        return update(group, before -> new Table(own, byMember, before.isStray()));
+    }
+
+    /** See {@link Table#isStray}. */
+    public boolean isStray(long group) {
+        return get(group).isStray();
+    }
+
+    public void markStray(long group, boolean isStray) {
+        update(group, before -> new Table(before.own(), before.byMember(), isStray));
+    }
+
+    private Table update(long group, UnaryOperator<Table> change) {
+        tables.compute(group, (id, before) -> {
+            Table next = change.apply(before == null ? Table.EMPTY : before);
+            return next.equals(Table.EMPTY) ? null : next;
+        });
+        return get(group);
     }
 
     /** Drops the bindings of a destroyed group, durably. Blocks if it had some. */
@@ -73,7 +95,7 @@ public final class BindingsFile {
     }
 
     /** Makes the table of {@code group} durable. Blocks if it has changed. Each attempt writes a new file, so none repeats a failed fsync. */
-    void save(long group) throws IOException {
+    public void save(long group) throws IOException {
         if (isSaved(group)) {
             return;
         }
@@ -86,7 +108,7 @@ public final class BindingsFile {
         }
     }
 
-    boolean isSaved(long group) {
+    public boolean isSaved(long group) {
         return get(group).equals(saved.getOrDefault(group, Table.EMPTY));
     }
 }

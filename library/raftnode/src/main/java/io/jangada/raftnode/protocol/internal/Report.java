@@ -70,7 +70,8 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
                 ids.put(group, report.logId());
             }
         });
-        return new Report(run, follows, known, GroupSet.of(asking), logs, lost, ids, isProvisional, disowns);
+        return new Report(run, follows, known, GroupSet.of(asking), logs, lost, ids, isProvisional,
+                disowns);
     }
 
     /** The groups that this report names, in a new sorted set. */
