@@ -55,6 +55,14 @@ class ForwardedChangesTest {
     }
 
     @Test
+    void removalOfALearnerWaitsForTheSuccessorOfADeadLeader() {
+        hosts.done(calls.addLearner(member(4)));
+        hosts.host(1).network().close();
+
+        hosts.done(calls.remove(4));
+    }
+
+    @Test
     void followerPromotesAndRemovesTheLeader() {
         hosts.done(calls.addLearner(member(4)));
 

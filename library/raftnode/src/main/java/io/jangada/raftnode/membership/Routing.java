@@ -46,7 +46,7 @@ final class Routing implements MembershipStep {
             return currentView.advance(view);
         }
         Introduction leader = peers.introduction(view.leader());
-        if (leader != null && leader.takesChanges()) {
+        if (leader != null && leader.takesChanges() && peers.isConnected(view.leader())) {
             isForwarded = true;
             return forwarding.advance(view);
         }
