@@ -16,9 +16,8 @@ public final class LeftBehindException extends RuntimeException {
 
     /** An exception for {@code member}, which has received a message from {@code leader}. */
     public LeftBehindException(long member, long group, Member leader) {
-        super("member " + Long.toHexString(member) + " led group " + group
-                + " alone, or ran it with other empty members, but the "
-                + "group has other members, led by " + Long.toHexString(leader.id()) + ": the "
+        super("member " + Long.toHexString(member) + " may have its own history of group " + group
+                + ", which has other members, led by " + Long.toHexString(leader.id()) + ": the "
                 + "data directory was emptied, or is an old copy. Export the group here if you need"
                 + " the writes that it accepted alone. Then destroy this group on this host, and"
                 + " start it with GroupStart.JOIN and an empty state");

@@ -161,10 +161,13 @@ class ReplacedMemberTest {
         hosts.write(2, 1, "with its acknowledgement");
     }
 
-    @Test
-    void olderCopyThatKnowsARunOfALostDirectoryIsRepaired() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void olderCopyThatKnowsARunOfALostDirectoryIsRepaired(boolean isOfLastRun) throws IOException {
         MemoryDisk copy = cluster.disk(3).afterCrash();
-        restartOn(3, cluster.disk(3));
+        if (!isOfLastRun) {
+            restartOn(3, cluster.disk(3));
+        }
         restartOn(1, cluster.disk(1));
         hosts.awaitVote(1, 1);
         restartOn(1, new MemoryDisk());

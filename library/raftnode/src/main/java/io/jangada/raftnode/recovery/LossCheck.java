@@ -62,8 +62,10 @@ public final class LossCheck {
     private final Set<Long> acceptedBy = new HashSet<>();
     /** The peers that have named a run of another directory. */
     private final Set<Long> witnesses = ConcurrentHashMap.newKeySet();
-    /** By peer, the unknown run that it named while it waited for its own first repair. */
+    /** By peer, the unknown run that it named while it had lost data itself. */
     private final Map<Long, Run> excused = new ConcurrentHashMap<>();
+    /** Those of them that a peer named from a directory whose runs this member had not accepted. */
+    private final Set<Run> disowned = ConcurrentHashMap.newKeySet();
     /** By peer, when it first said that an unknown run of this member is alive. */
     private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
     /** The groups that only wait for the voters beyond a majority. */
@@ -171,12 +173,7 @@ public final class LossCheck {
         return new Report(record.run(), mayFollow(peer, follows) ? follows : Run.NONE,
                 record.peers.getOrDefault(peer, Run.NONE), asks, logs, losses, logIds,
                 record.ranElsewhere(follows) && (groups.isEmpty() || hasLostAll()),
-                disowns(peer, follows));
-    }
-
-    /* After a loss in this run, an unknown run is just an earlier one of the lost directory. */
-    private boolean disowns(long peer, Run run) {
-        return run.equals(excused.get(peer)) && !scope.hasFoundLoss();
+                disowned.contains(follows));
     }
 
     /* An only voter promises nothing to its peers. */
@@ -217,6 +214,9 @@ public final class LossCheck {
      */
     public void receiveReport(long peer, Report report) {
         if (ledger.admitsLoss(peer, report) && !file.saved().remembers(report.known())) {
+            if (!scope.hasFoundLoss()) { // Otherwise it is just an earlier run of this member's lost directory.
+                disowned.add(report.known());
+            }
             excused.put(peer, report.known());
         }
         peerKnows(peer, report.known());
@@ -256,6 +256,12 @@ public final class LossCheck {
         if (knowsMissingRun(peer) && ledger.doubts(peer) && !hasLostAll()) {
             return; // Each doubts the other. This member asks again, until a third one has settled that.
         }
+        if (knowsMissingRun(peer) && !answer.isAlive() && mayHaveGoneBack(peer)) {
+            if (ledger.of(peer).anyReport(report -> report.loss() != null)) {
+                excused.put(peer, run);
+            }
+            return;
+        }
         if (file.saved().ranElsewhere(run) && answer.isAlive()) {
             long nowNanos = clock.nanos();
             if (nowNanos - conflictSinceNanos.computeIfAbsent(peer,
@@ -285,6 +291,11 @@ public final class LossCheck {
         answer.voterIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
                 .filter(group -> group.votingRight().state() == State.LOST_DATA && !file.isFull())
                 .forEach(group -> OlderRepair.storeRole(file, group.id()));
+    }
+
+    /* The peer had accepted this run. Either another process has followed, or the peer is an older copy. Its own check tells which. */
+    private boolean mayHaveGoneBack(long peer) {
+        return acceptedBy.contains(peer) && !ledger.of(peer).anyReport(GroupReport::votes);
     }
 
     /* Those promises belong to the excused run. */

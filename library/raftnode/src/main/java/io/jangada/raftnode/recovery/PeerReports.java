@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -65,6 +66,10 @@ final class PeerReports {
         return isRefused && last.votes()
                 ? new GroupReport(last.durable(), true, null, last.logId())
                 : last;
+    }
+
+    boolean anyReport(Predicate<GroupReport> test) {
+        return reports.values().stream().anyMatch(test);
     }
 
     boolean isRefused() {
