@@ -39,7 +39,7 @@ final class PageSender {
     private final Map<Long, Recovery> shared = new HashMap<>();
     /** The groups for the next pages, the longest wait first. */
     private final SequencedSet<Long> due = new LinkedHashSet<>();
-    /** The groups that must ask again once the peer has accepted this run. */
+    /** The groups that must report again once the peer has accepted this run. Only then do its promises and bindings count. */
     private final Set<Long> refused = new TreeSet<>();
     private @Nullable Open open;
     /** Whether the peer gets a page even if no group is due. */
@@ -127,7 +127,9 @@ final class PageSender {
         for (Recovery group : page.groups()) {
             GroupReport sent = Objects.requireNonNull(page.reports().get(group.id()));
             group.votingRight().warned(peer, !sent.votes());
-            if (sent.asks()) {
+            if (!check.counts(answer.answer())) {
+                refused.add(group.id());
+            } else if (sent.asks()) {
                 answered(group, answer.answer());
             }
         }
@@ -145,9 +147,7 @@ final class PageSender {
     }
 
     private void answered(Recovery group, RecoveryAnswer answer) {
-        if (!check.counts(answer)) {
-            refused.add(group.id());
-        } else if (!answer.promises().containsKey(group.id())
+        if (!answer.promises().containsKey(group.id())
                 || !check.report(peer, group).asks()) {
             due.add(group.id());
         }
