@@ -2,12 +2,10 @@
 package io.jangada.raftnode;
 
 /**
- * The reason why a group stops on a member that led it alone: the group has other members, and they
- * have continued without this one. This happens if the member's data directory was emptied, or is a
- * copy from before the others were added. It also happens if a majority has begun the group again on empty directories.
- * The writes that the member accepted alone are not part of
- * the group. {@linkplain RaftNode#export Export} them if you need them. Then {@linkplain RaftHost#destroy destroy} the group here, and start it
- * with {@link GroupStart#JOIN} and an empty state.
+ * The reason why a group stops on a member that may have written its own history, while the group has continued without it. The member was
+ * the only voter on an emptied directory, or on a copy from before the others were added. Or it has formed a majority with other members
+ * on such directories. The writes of that history are not part of the group. {@linkplain RaftNode#export Export} them if you need them. Then
+ * {@linkplain RaftHost#destroy destroy} the group here, and start it with {@link GroupStart#JOIN} and an empty state.
  */
 public final class LeftBehindException extends RuntimeException {
     private static final long serialVersionUID = 1;

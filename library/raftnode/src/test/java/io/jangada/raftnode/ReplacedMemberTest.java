@@ -126,18 +126,18 @@ class ReplacedMemberTest {
         start(2);
         hosts.pause();
 
+        cluster.loses = parcel -> parcel.from() != 2 && parcel.to() != 2; // Member 3 must tell by itself.
         restartOn(1, first);
 
         hosts.awaitVote(1, 1);
         for (int start = 0; start < 2; start++) {
+            hosts.lead(2, 1);
             hosts.pause();
             assertThat(hosts.node(3, 1).running().group().status().failure())
                     .containsInstanceOf(LeftBehindException.class);
-            hosts.lead(2, 1);
-            hosts.crash(3);
-            cluster.loses = parcel -> parcel.from() == 1 && parcel.to() == 3; // The proof is stored.
-            start(3);
+            restartOn(3, cluster.disk(3));
         }
+        cluster.loses = parcel -> false;
         hosts.destroy(1, 3);
         hosts.start(3, Hosts.config(1, GroupStart.JOIN, 1, 2, 3));
         hosts.awaitVote(3, 1);
@@ -171,6 +171,8 @@ class ReplacedMemberTest {
         restartOn(1, cluster.disk(1));
         hosts.awaitVote(1, 1);
         restartOn(1, new MemoryDisk());
+        hosts.awaitVote(1, 1);
+        restartOn(1, cluster.disk(1));
         hosts.awaitVote(1, 1);
 
         restartOn(3, copy);

@@ -179,10 +179,10 @@ public final class OpenHost {
                 groups::runs);
 
         Groups<Recovery> voting = groups.view(RunningNode::recovery);
-        strays = new StrayLogs(memberFile, bindings, voting, writer::stored, fileWork);
-        ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
         lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
                 walLoop, writer::stored, storedMembers::votesAlone);
+        strays = new StrayLogs(memberFile, lossScope, bindings, voting, writer::stored, fileWork);
+        ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
         recovery = new PeerRecovery(peers, voting, memberFile, ledger, lossScope, clock, fileWork);
         introductions = new Introductions(peers, voting, recovery,
                 new PeerRemovals(peers, voting, formerGroups, ledger, heartbeats,

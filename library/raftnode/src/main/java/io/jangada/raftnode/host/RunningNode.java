@@ -144,7 +144,7 @@ public final class RunningNode<R> {
         AppliedState applied = recovered.applied();
         EntryId end = new EntryId(storage.durable().term(),
                 recovered.lacksState() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
-        host.strays.maybeClear(id, end);
+        host.strays.start(id, end);
         if (FirstTerm.mayGoBack(storage.initialState().hardState()) && end.index() == 0) {
             storage.setHardState(HardState.EMPTY); // The disk keeps its term until a peer has told another one.
         }

@@ -60,6 +60,8 @@ public final class LossCheck {
     private final Map<Long, Run> known = new ConcurrentHashMap<>();
     /** The peers that have recorded the current run. If one of them names an unknown run later, that run has taken this one's place. */
     private final Set<Long> acceptedBy = new HashSet<>();
+    /** The peers that this directory has met in an earlier run, or that have accepted the current one. */
+    private final Set<Long> acquainted;
     /** The peers that have named a run of another directory. */
     private final Set<Long> witnesses = ConcurrentHashMap.newKeySet();
     /** By peer, the unknown run that it named while it had lost data itself. */
@@ -82,6 +84,7 @@ public final class LossCheck {
         this.ledger = ledger;
         this.scope = scope;
         this.clock = clock;
+        acquainted = new HashSet<>(file.saved().peers.keySet());
     }
 
     /** Lets a group that may have changed check its answers. */
@@ -226,6 +229,7 @@ public final class LossCheck {
         known.put(peer, run);
         if (run.equals(file.saved().run())) {
             acceptedBy.add(peer);
+            acquainted.add(peer);
         } else if (file.saved().ranElsewhere(run)) {
             witnesses.add(peer);
         }
@@ -347,7 +351,10 @@ public final class LossCheck {
             started.add(group.id());
             isRecorded &= !scope.covers(group.id()) || recordLoss(group, peer, run);
         }
-        if (isRecorded && !file.isFull()) {
+        StrayLogs strays = ledger.strays();
+        if (!acquainted.contains(peer) && strays.haveVoter(peer) && !strays.areMarked()) {
+            strays.mark();
+        } else if (isRecorded && !file.isFull()) {
             scope.record(run, started);
         }
     }

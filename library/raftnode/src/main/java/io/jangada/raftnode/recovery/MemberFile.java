@@ -62,7 +62,7 @@ public final class MemberFile implements Losses {
             throw new IOException(
                     file.path() + " belongs to " + next.identity + ", not to " + identity);
         }
-        next.addRun(nonce);
+        next.addRun(next.nextNonce(nonce));
         file.write(next.encode());
         disk = new OnDisk(new MemberRecord(next.encode()), false);
         lost.addAll(next.losses.keySet());

@@ -113,10 +113,13 @@ public final class MemberRecord {
     }
 
     /**
-     * Whether {@code run} ran on this directory, or is recorded as lost. A run older than the last {@link #RUNS_MAX} counts as remembered.
+     * Whether {@code run} ran on this directory, is recorded as lost, or came before a lost run on its directory.
+     * A run older than the last {@link #RUNS_MAX} counts as remembered.
      */
     boolean remembers(Run run) {
-        return ranHere(run) || lostRuns.contains(run) || run.equals(Run.NONE);
+        return ranHere(run) || lostRuns.contains(run) || run.equals(Run.NONE)
+                || lostRuns.stream().anyMatch(
+                        lost -> lost.sharesDirectory(run) && run.number() < lost.number());
     }
 
     /** Whether {@code run} ran on another directory, or on another copy of this one. */
@@ -129,6 +132,13 @@ public final class MemberRecord {
         return ago >= nonces.size()
                 ? nonces.size() == RUNS_MAX
                 : ago >= 0 && nonces.get((int) (nonces.size() - 1 - ago)) == run.nonce();
+    }
+
+    /** The nonce for the next run. A copy counts as another directory once it knows of its loss, so its runs never pass for lost ones. */
+    long nextNonce(long random) {
+        return nonces.isEmpty() || lostRuns.stream().anyMatch(run()::sharesDirectory)
+                ? random
+                : run().nextNonce(random);
     }
 
     void addRun(long nonce) {

@@ -105,6 +105,10 @@ public final class PromiseLedger {
         return last != null && !last.knows(ProtocolVersion.V6);
     }
 
+    StrayLogs strays() {
+        return strays;
+    }
+
     PeerReports of(long peer) {
         return peers.computeIfAbsent(peer, ignored -> new PeerReports(peer, groups::stream,
                 new MemberRecord.Logs(Run.NONE, Map.of())));

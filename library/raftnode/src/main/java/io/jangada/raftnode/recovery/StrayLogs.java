@@ -12,22 +12,25 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
  * Marks the logs that may stem from another history, so that no repair continues them.
  *
- * <ol>
- * <li>This member and a peer start on empty directories, elect a leader, and write.
- * <li>A third member proves their loss. The peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this
- *     member has recorded.
- * <li>Both histories use the same terms, so the leader would take the wrong entries for its own.
- * </ol>
+ * <p>A majority may start on empty or old directories, elect a leader, and write. Both histories then use the same terms, so the true leader
+ * would take the wrong entries for its own. Two things show that:
+ *
+ * <ul>
+ * <li>A member of the group proves the loss, and has never accepted this directory.
+ * <li>A peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this directory has recorded.
+ * </ul>
  *
  * <p>Thread-safe: immutable.
  */
-public record StrayLogs(MemberFile file, BindingsFile bindings, Groups<Recovery> groups,
+public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
+        Groups<Recovery> groups,
         Supplier<List<StoredGroup>> stored, Executor fileWork) {
 
     private static final Logger LOGGER = Loggers.named("RaftHost");
@@ -35,6 +38,13 @@ public record StrayLogs(MemberFile file, BindingsFile bindings, Groups<Recovery>
     /** Whether each log with a loss and with entries has its mark on the disk. */
     boolean areMarked() {
         return suspects().stream().allMatch(id -> bindings.isStray(id) && bindings.isSaved(id));
+    }
+
+    /** Whether one of those logs has begun with {@code peer} as a voter. */
+    boolean haveVoter(long peer) {
+        Set<Long> suspects = Set.copyOf(suspects());
+        return stored.get().stream().anyMatch(log -> suspects.contains(log.group())
+                && LossScope.hasEntries(log) && log.mark().confState().voters().contains(peer));
     }
 
     /** Marks those logs at once, and stores that in the background. */
@@ -56,14 +66,21 @@ public record StrayLogs(MemberFile file, BindingsFile bindings, Groups<Recovery>
         return stored.get().stream().filter(log -> {
             Recovery group = groups.get(log.group());
             return group == null
-                    ? file.has(log.group()) && LossScope.hasEntries(log)
+                    ? LossScope.hasEntries(log)
+                            && (file.has(log.group()) || (scope.covers(log.group())
+                                    && log.mark().confState().voters().size() > 1))
                     : group.votingRight().hasUnprovenEntries();
         }).map(StoredGroup::group).toList();
     }
 
-    /** Clears the mark of a group that starts with {@code log}, if it has given up its entries, or an operator has chosen them. Blocks. */
-    public void maybeClear(long group, EntryId log) throws IOException {
-        if (bindings.isStray(group) && !(file.has(group) && Generations.isPastStart(log))) {
+    /** Called when a group starts with {@code log}. Clears its mark if it has given up its entries, or begins a recovered generation. Blocks. */
+    public void start(long group, EntryId log) throws IOException {
+        if (!bindings.isStray(group)) {
+            return;
+        }
+        if (Generations.isPastStart(log)) {
+            file.add(group); // An earlier release may have ended the loss, and kept the entries.
+        } else {
             bindings.markStray(group, false);
             bindings.save(group);
         }

@@ -108,6 +108,7 @@ public final class Bindings {
 
     /** Lets any log of {@code members} count again, whatever the entries before {@code at} say. For a forced cluster, which keeps its log. */
     public synchronized void clear(EntryId at, Set<Long> members) {
+        file.markStray(group, false);
         set(EntryId.ZERO, Map.of());
         members.forEach(member -> learn(member, new Binding(at, 0, 0, false)));
     }

@@ -31,6 +31,27 @@ class MemberRecordTest {
     private final MemberRecord record = MemberRecord.blank(new WalIdentity(1, 2));
 
     @Test
+    void runBeforeALostOneIsRememberedOnlyOnThatDirectory() {
+        MemberRecord record = MemberRecord.blank(new WalIdentity(7, 1));
+        record.addRun(5);
+        Run lost = new Run(4, 9);
+        record.addLostRun(lost);
+
+        assertThat(record.remembers(new Run(3, lost.nextNonce(-1)))).isTrue();
+        assertThat(record.remembers(new Run(4, lost.nextNonce(-1)))).isFalse();
+        assertThat(record.remembers(new Run(2, record.nextNonce(-1)))).isFalse();
+    }
+
+    @Test
+    void laterRunsOfARepairedCopyDoNotPassForLostOnes() {
+        MemberRecord record = MemberRecord.blank(new WalIdentity(7, 1));
+        record.addRun(5);
+        record.addLostRun(new Run(9, record.nextNonce(-1)));
+
+        assertThat(record.remembers(new Run(2, record.nextNonce(-2)))).isFalse();
+    }
+
+    @Test
     void theRecordOfAnEarlierVersionOpensWhole() {
         MemberRecord earlier = new MemberRecord(EARLIER);
         for (MemberRecord one : new MemberRecord[]{earlier, new MemberRecord(earlier.encode())}) {
