@@ -8,6 +8,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
@@ -178,6 +179,36 @@ class ReplacedMemberTest {
         restartOn(3, copy);
 
         hosts.awaitVote(3, 1);
+    }
+
+    @Test
+    void learnerRevealsAStrayLog() throws IOException {
+        hosts.open(4);
+        hosts.start(4, Hosts.config(1, GroupStart.JOIN, 4));
+        hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(4)));
+        hosts.pause();
+        List.of(2L, 3L, 4L).forEach(hosts::crash);
+        restartOn(1, new MemoryDisk());
+        cluster.disks.remove(3L);
+        start(3);
+        hosts.write(1, 1, "wrong");
+
+        hosts.open(4);
+        hosts.startStored(4);
+        hosts.pause();
+
+        assertThat(hosts.node(3, 1).running().recovery().votingRight().isLeftBehind()).isTrue();
+    }
+
+    @Test
+    void logWithoutItsMemberRecordIsRepaired() throws IOException {
+        hosts.crash(1);
+        cluster.disk(1).delete(Path.of("/member/wal", MemberRecord.FILE));
+
+        start(1);
+
+        hosts.awaitVote(1, 1);
+        assertThat(bindingOf(1).logId()).isPositive();
     }
 
     @Test

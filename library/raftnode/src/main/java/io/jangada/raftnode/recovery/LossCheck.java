@@ -62,6 +62,8 @@ public final class LossCheck {
     private final Set<Long> acceptedBy = new HashSet<>();
     /** The peers that this directory has met in an earlier run, or that have accepted the current one. */
     private final Set<Long> acquainted;
+    /** Whether the log is older than the member's record, which then cannot tell whom this directory has met. */
+    private final boolean hasLostRecord;
     /** The peers that have named a run of another directory. */
     private final Set<Long> witnesses = ConcurrentHashMap.newKeySet();
     /** By peer, the unknown run that it named while it had lost data itself. */
@@ -85,6 +87,7 @@ public final class LossCheck {
         this.scope = scope;
         this.clock = clock;
         acquainted = new HashSet<>(file.saved().peers.keySet());
+        hasLostRecord = file.saved().run().number() == 1 && ledger.strays().hasAnyEntries();
     }
 
     /** Lets a group that may have changed check its answers. */
@@ -352,11 +355,18 @@ public final class LossCheck {
             isRecorded &= !scope.covers(group.id()) || recordLoss(group, peer, run);
         }
         StrayLogs strays = ledger.strays();
-        if (!acquainted.contains(peer) && strays.haveVoter(peer) && !strays.areMarked()) {
+        if (mayHaveBegunAgain(peer, run) && !strays.areMarked()) {
             strays.mark();
         } else if (isRecorded && !file.isFull()) {
             scope.record(run, started);
         }
+    }
+
+    /* A directory that was repaired before, or is a copy of the lost one, has its entries from the true group. */
+    private boolean mayHaveBegunAgain(long witness, Run lost) {
+        MemberRecord record = file.saved();
+        return !acquainted.contains(witness) && !hasLostRecord && record.lostRuns.isEmpty()
+                && !lost.sharesDirectory(record.run());
     }
 
     /* Returns false if the group cannot tell yet whether it has lost data. */

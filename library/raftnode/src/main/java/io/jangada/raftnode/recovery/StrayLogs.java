@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -23,7 +22,7 @@ import java.util.function.Supplier;
  * would take the wrong entries for its own. Two things show that:
  *
  * <ul>
- * <li>A member of the group proves the loss, and has never accepted this directory.
+ * <li>A peer that has never met this directory proves its first loss, by a run of another directory.
  * <li>A peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this directory has recorded.
  * </ul>
  *
@@ -40,11 +39,8 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
         return suspects().stream().allMatch(id -> bindings.isStray(id) && bindings.isSaved(id));
     }
 
-    /** Whether one of those logs has begun with {@code peer} as a voter. */
-    boolean haveVoter(long peer) {
-        Set<Long> suspects = Set.copyOf(suspects());
-        return stored.get().stream().anyMatch(log -> suspects.contains(log.group())
-                && LossScope.hasEntries(log) && log.mark().confState().voters().contains(peer));
+    boolean hasAnyEntries() {
+        return stored.get().stream().anyMatch(LossScope::hasEntries);
     }
 
     /** Marks those logs at once, and stores that in the background. */
