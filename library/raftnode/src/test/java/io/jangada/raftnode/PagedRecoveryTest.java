@@ -199,7 +199,8 @@ class PagedRecoveryTest {
         LongStream.of(1, 2, 3).forEach(this::crash);
         cluster.disks.put(3L, copy);
         startAll(MANY);
-        assertThat(losses()).containsExactly((long) MANY);
+        assertThat(losses()).as("the proof in the last group covers the host").hasSize(MANY);
+        sent.clear();
     }
 
     private void assertIdle() {
