@@ -8,6 +8,8 @@ import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.MemberAddRequest;
 import io.jangada.harness.FreePorts;
 import io.jangada.network.Network;
+import io.jangada.raft.confchange.ConfChangeCodec;
+import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
@@ -21,7 +23,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -252,7 +253,7 @@ class ReadyTest {
         }
     }
 
-    /** {@code message} with a commit index before the entry that ends a recovery. */
+    /** {@code message} with a commit index before the promotion that ends a recovery. */
     private Message lagging(Message message) {
         if (message instanceof Message.Heartbeat beat) {
             return new Message.Heartbeat(beat.from(), beat.to(), beat.term(),
@@ -268,8 +269,10 @@ class ReadyTest {
 
     private void noteRecovery(List<Entry> entries) {
         entries.stream()
-                .filter(entry -> StandardCharsets.ISO_8859_1.decode(entry.data().asByteBuffer())
-                        .toString().contains("jangada-rejoin:"))
+                .filter(entry -> entry.type() != EntryType.NORMAL
+                        && ConfChangeCodec.decode(entry.type(), entry.data()).orElseThrow()
+                                .changes()
+                                .stream().anyMatch(one -> one.type() == ConfChangeType.ADD_NODE))
                 .findFirst().ifPresent(entry -> commitMax = entry.index() - 1);
     }
 }
