@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * the current run                      passes the answer to each group's VotingRight
  * an earlier run of this directory     reports that it follows that run; the peer then records the current run
  * a run elsewhere that is still alive  waits, and stops after 6 s: it is a second process with the same ID
+ * an unknown run, in a doubtful record waits, or follows it without a loss: the peer may have lost data itself
  * any other unknown run                records a loss in all groups, and then follows that run
  * </pre>
  *
@@ -62,8 +63,6 @@ public final class LossCheck {
     private final Set<Long> acceptedBy = new HashSet<>();
     /** The peers that this directory has met in an earlier run, or that have accepted the current one. */
     private final Set<Long> acquainted;
-    /** Whether the log is older than the member's record, which then cannot tell whom this directory has met. */
-    private final boolean hasLostRecord;
     /** The peers that have named a run of another directory. */
     private final Set<Long> witnesses = ConcurrentHashMap.newKeySet();
     /** By peer, the unknown run that it named while it had lost data itself. */
@@ -87,7 +86,6 @@ public final class LossCheck {
         this.scope = scope;
         this.clock = clock;
         acquainted = new HashSet<>(file.saved().peers.keySet());
-        hasLostRecord = file.saved().run().number() == 1 && ledger.strays().hasAnyEntries();
     }
 
     /** Lets a group that may have changed check its answers. */
@@ -362,10 +360,13 @@ public final class LossCheck {
         }
     }
 
-    /* A directory that was repaired before, or is a copy of the lost one, has its entries from the true group. */
+    /*
+     * A directory that was repaired before, or is a copy of the lost one, has its entries from the true group. So does one that no peer has
+     * ever accepted: it has only lost its record, and kept a log or a snapshot.
+     */
     private boolean mayHaveBegunAgain(long witness, Run lost) {
         MemberRecord record = file.saved();
-        return !acquainted.contains(witness) && !hasLostRecord && record.lostRuns.isEmpty()
+        return !acquainted.isEmpty() && !acquainted.contains(witness) && record.lostRuns.isEmpty()
                 && !lost.sharesDirectory(record.run());
     }
 

@@ -39,10 +39,6 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
         return suspects().stream().allMatch(id -> bindings.isStray(id) && bindings.isSaved(id));
     }
 
-    boolean hasAnyEntries() {
-        return stored.get().stream().anyMatch(LossScope::hasEntries);
-    }
-
     /** Marks those logs at once, and stores that in the background. */
     void mark() {
         List<Long> suspects = suspects();
@@ -59,12 +55,11 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
     }
 
     private List<Long> suspects() {
-        return stored.get().stream().filter(log -> {
+        return stored.get().stream().filter(LossScope::hasEntries).filter(log -> {
             Recovery group = groups.get(log.group());
             return group == null
-                    ? LossScope.hasEntries(log)
-                            && (file.has(log.group()) || (scope.covers(log.group())
-                                    && log.mark().confState().voters().size() > 1))
+                    ? file.has(log.group()) || (scope.covers(log.group())
+                            && log.mark().confState().voters().size() > 1)
                     : group.votingRight().hasUnprovenEntries();
         }).map(StoredGroup::group).toList();
     }
