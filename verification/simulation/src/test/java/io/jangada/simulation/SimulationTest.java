@@ -128,7 +128,7 @@ class SimulationTest {
     @Tag("thorough")
     @Test
     void smallMembersAreSparedBeforeAndAfterAProposal() {
-        assertThat(marks(EnumSet.of(Fault.DELAY, Fault.PAUSE), 32, 51))
+        assertThat(marks(EnumSet.of(Fault.DELAY, Fault.PAUSE), 51, 70))
                 .contains("too large to propose", "too large when applied");
     }
 
