@@ -258,7 +258,7 @@ public final class LossCheck {
     public void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
         Run run = answer.known();
         peerKnows(peer, run);
-        if (knowsMissingRun(peer) && ledger.doubts(peer) && !hasLostAll()) {
+        if (knowsMissingRun(peer) && !answer.isAlive() && ledger.doubts(peer) && !hasLostAll()) {
             return; // Each doubts the other. This member asks again, until a third one has settled that.
         }
         if (knowsMissingRun(peer) && !answer.isAlive() && mayHaveGoneBack(peer)) {
