@@ -71,8 +71,8 @@ class SmallHeapIT {
             small.start();
 
             cluster.awaitReady();
-            assertThat(small.logged())
-                    .contains("needs a snapshot (an entry of the log needs more memory");
+            assertThat(small.logged()).as("the repair begins with a snapshot")
+                    .contains("member has lost data").doesNotContain("needs a snapshot (");
             assertThat(cluster.assertEqualData()).isEqualTo(Map.of("kept", "1"));
         }
     }
