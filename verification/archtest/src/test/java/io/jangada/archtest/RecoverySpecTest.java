@@ -182,7 +182,7 @@ class RecoverySpecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BindingLiveness", "Witness", "FirstEntries", "Promotion"})
+    @ValueSource(strings = {"BindingLiveness", "Witness", "StrayLogs", "FirstEntries", "Promotion"})
     void repairKeepsItsPromises(String name) throws Exception {
         assertThat(check(name, model(name + ".cfg"))).contains(HOLDS);
     }
@@ -233,6 +233,8 @@ class RecoverySpecTest {
             Witness;      excuse;      NoFalseLoss is violated
             Witness;      doubt;       NoFalseLoss is violated
             Witness;      state;       NoFalseLoss is violated
+            StrayLogs;    stranger;    NoStrayLogIsContinued is violated
+            StrayLogs;    wait;        NoStrayLogIsContinued is violated
             FirstEntries; changed;     TheVotersAgree is violated
             FirstEntries; dispute;     TheVotersAgree is violated
             FirstEntries; answer;      TheVotersAgree is violated
@@ -251,6 +253,17 @@ class RecoverySpecTest {
         String model = with(model("Witness.cfg"), "Repairs = TRUE");
         assertThat(check("Witness", with(model, "Late = {a}"))).contains(HOLDS);
         assertThat(check("Witness", model)).contains("NoFalseLoss is violated");
+    }
+
+    @Test
+    void onlyAReturnRevealsTheStrayLogOfACopy() throws Exception {
+        String model = with(model("StrayLogs.cfg"), "Copies = TRUE");
+        String afterReturn = model.replace("NoStrayLogIsContinued ", "");
+
+        assertThat(check("StrayLogs", model)).contains("NoStrayLogIsContinued is violated");
+        assertThat(check("StrayLogs", afterReturn)).contains(HOLDS);
+        assertThat(check("StrayLogs", without(afterReturn, "disown")))
+                .contains("AReturnRevealsAStrayLog is violated");
     }
 
     private static String model(String file) throws IOException {
