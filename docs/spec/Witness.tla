@@ -74,7 +74,7 @@ Accept(p, m) ==
     /\ answered' = [answered EXCEPT ![m] = @ \cup {p}]
     /\ UNCHANGED <<run, missing, repaired>>
 
-\* Class: LossCheck
+\* Class: Witnesses
 RecordLoss(m, p) ==
     /\ ~MayFollow(m, p) /\ ("doubt" \in Guards => MayFollow(p, m))
     /\ disk' = [disk EXCEPT ![m][Place(m)].hasLoss = TRUE, ![m][Place(m)].lostRuns = @ \cup {Dir(p).known[m]}]

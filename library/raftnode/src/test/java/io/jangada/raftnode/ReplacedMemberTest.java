@@ -145,6 +145,59 @@ class ReplacedMemberTest {
         hosts.awaitLines(3, 1, "first");
     }
 
+    /** Member 3 hears a true member over a one-way link, and restarts before that member can prove its loss. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void strayLogIsMarkedAlthoughItHasHeardTheWitnessBefore(boolean writesFirst)
+            throws IOException {
+        List.of(2L, 3L).forEach(hosts::crash);
+        restartOn(1, new MemoryDisk());
+        cluster.disks.remove(3L);
+        cluster.loses = parcel -> parcel.to() == 2;
+        if (writesFirst) {
+            start(3);
+            hosts.write(1, 1, "wrong");
+            start(2);
+        } else {
+            start(2);
+            start(3);
+        }
+        hosts.pause();
+        hosts.crash(2);
+        restartOn(1, cluster.disk(1));
+        restartOn(3, cluster.disk(3));
+        hosts.write(1, 1, "wrong again");
+
+        cluster.loses = parcel -> false;
+        start(2);
+        hosts.pause();
+
+        assertThat(hosts.node(3, 1).running().recovery().votingRight().isLeftBehind()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberLogsTheEndOfItsRepairOnlyAsAVoter(boolean restartsAsLearner) throws IOException {
+        String end = "member has caught up and votes again";
+        try (LogLines log = new LogLines()) {
+            restartOn(1, new MemoryDisk());
+            cluster.await(() -> hosts.node(1, 1).running().recovery().votingRight().votes(),
+                    "the end of the loss");
+            assertThat(hosts.node(2, 1).status().confState().learners()).containsExactly(1L);
+            assertThat(log.beginningWith(end)).isEmpty();
+            if (restartsAsLearner) {
+                restartOn(1, cluster.disk(1));
+            }
+
+            hosts.awaitVote(1, 1);
+            hosts.write(1, 1, "second");
+            restartOn(1, cluster.disk(1));
+            hosts.awaitVote(1, 1);
+
+            assertThat(log.beginningWith(end)).hasSize(1);
+        }
+    }
+
     /** So a directory looks that release 0.5.0 has repaired after a rollback. */
     @Test
     void logThatHasPassedItsBindingWithoutARecordNeedsNoRepair() throws IOException {
@@ -179,6 +232,34 @@ class ReplacedMemberTest {
         restartOn(3, copy);
 
         hosts.awaitVote(3, 1);
+    }
+
+    /** The third disk cannot tell whether the first one came before it or after it. ADR 5 names this cost. */
+    @Test
+    void absentPeerThatKnowsTheFirstOfThreeDisksCausesOneMoreRepair() throws IOException {
+        hosts.open(4);
+        hosts.start(4, Hosts.config(1, GroupStart.JOIN, 4));
+        hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(4)));
+        hosts.pause();
+        hosts.crash(4);
+        for (int loss = 0; loss < 2; loss++) {
+            restartOn(1, new MemoryDisk());
+            hosts.awaitVote(1, 1);
+        }
+        restartOn(1, cluster.disk(1));
+        hosts.awaitVote(1, 1);
+
+        try (LogLines log = new LogLines()) {
+            hosts.open(4);
+            hosts.startStored(4);
+            hosts.pause();
+            hosts.awaitVote(1, 1);
+            restartOn(1, cluster.disk(1));
+            hosts.awaitVote(1, 1);
+
+            assertThat(log.beginningWith("member has lost data")).hasSize(1);
+        }
+        hosts.awaitLines(1, 1, "first");
     }
 
     @Test

@@ -132,7 +132,7 @@ public final class Diagnosis implements GroupPart {
         recovery.fence().explainWait(raft.last()).ifPresentOrElse(
                 why -> problems.add(new Problem(GroupProblem.NO_STATE, why)),
                 () -> addMembership(status, problems));
-        if (recovery.isUnderRepair(status)) {
+        if (recovery.votingRight().isUnderRepair(status.membership())) {
             problems.add(new Problem(GroupProblem.LOST_DATA,
                     status.leader() != 0 || Generations.isPastStart(raft.last())
                             ? "the member has lost data, and waits for a leader to repair it"

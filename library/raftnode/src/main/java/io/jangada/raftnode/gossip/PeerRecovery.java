@@ -17,16 +17,19 @@ import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.Acknowledgements;
 import io.jangada.raftnode.recovery.Fence;
 import io.jangada.raftnode.recovery.FirstEntries;
+import io.jangada.raftnode.recovery.GroupsWithoutData;
 import io.jangada.raftnode.recovery.LossCheck;
 import io.jangada.raftnode.recovery.LossScope;
 import io.jangada.raftnode.recovery.Losses;
 import io.jangada.raftnode.recovery.MemberFile;
 import io.jangada.raftnode.recovery.OlderRepair;
+import io.jangada.raftnode.recovery.OwnReports;
 import io.jangada.raftnode.recovery.PagedReports;
 import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.recovery.Rejoin;
 import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.recovery.Witnesses;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
@@ -59,7 +62,10 @@ public final class PeerRecovery {
     private final PromiseLedger ledger;
     private final Losses losses;
     private final LossScope scope;
+    private final Witnesses witnesses;
     private final LossCheck check;
+    private final GroupsWithoutData withoutData;
+    private final OwnReports reports;
     private final PagedReports pages;
     private final Run run;
     private final Executor fileWork;
@@ -75,8 +81,11 @@ public final class PeerRecovery {
         this.ledger = ledger;
         this.scope = scope;
         losses = file;
-        check = new LossCheck(file, groups, ledger, scope, clock);
-        pages = new PagedReports(peers, file, groups, check, ledger);
+        witnesses = new Witnesses(file, groups, ledger, scope);
+        check = new LossCheck(file, groups, ledger, witnesses, scope, clock);
+        withoutData = new GroupsWithoutData(file, groups, ledger);
+        reports = new OwnReports(file, groups, ledger, witnesses);
+        pages = new PagedReports(peers, file, groups, reports, witnesses, ledger);
         run = file.saved().run();
     }
 
@@ -86,7 +95,7 @@ public final class PeerRecovery {
             Bindings bindings, Supplier<BasicStatus> core) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
                 (level, event, id) -> group.level(level, event), losses, bindings,
-                check::knowsMissingRun,
+                witnesses::knowsMissingRun,
                 scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
@@ -123,9 +132,10 @@ public final class PeerRecovery {
     /** Lets 100 ms pass, and stops tracking the reports for all but {@code recipients}. */
     void tick(Set<Long> recipients) {
         check.tick();
+        withoutData.tick();
         pages.tick();
         if (startCount.get() <= 1 || !recipients.stream().allMatch(this::getsPages)) {
-            check.refresh();
+            reports.refresh();
         }
         tracked.keySet().retainAll(recipients);
     }
@@ -139,7 +149,7 @@ public final class PeerRecovery {
 
     /** This member's current report for {@code peer}. Any thread. */
     Report report(long peer) {
-        return getsPages(peer) ? check.pagedReport(peer) : check.wholeReport(peer);
+        return getsPages(peer) ? reports.pagedReport(peer) : reports.wholeReport(peer);
     }
 
     /**
@@ -165,12 +175,12 @@ public final class PeerRecovery {
     }
 
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
-        check.receiveReport(peer, report);
+        witnesses.receiveReport(peer, report);
         ledger.receiveReport(peer, report, reply);
     }
 
     void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {
-        check.receiveReport(peer, page.report());
+        witnesses.receiveReport(peer, page.report());
         ledger.receivePage(peer, page, reply);
     }
 
@@ -186,12 +196,12 @@ public final class PeerRecovery {
      */
     void receiveAnswer(long peer, RecoveryAnswer answer) throws IOException {
         check.receiveAnswer(peer, answer);
-        if (check.counts(answer)) {
+        if (witnesses.counts(peer, answer)) {
             answer.strangerIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
                     .forEach(group -> group.begunWithout(peer));
         }
         if (!getsPages(peer)) {
-            check.refresh();
+            reports.refresh();
         }
     }
 
@@ -221,7 +231,7 @@ public final class PeerRecovery {
                 Introduction last = peers.introduction(peer);
                 group.inbox().post(new GroupEvent.RivalHeard(
                         new Member(peer, last == null ? List.of() : last.addresses()),
-                        check.knewLostRun(peer)));
+                        witnesses.knewLostRun(peer)));
             }
             return null;
         }

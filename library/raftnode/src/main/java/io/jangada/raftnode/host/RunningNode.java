@@ -277,7 +277,8 @@ public final class RunningNode<R> {
                 basic.hardState().term(), own.isStopped() ? own.role() : soft.role(),
                 basic.hardState().commit(), applier.index(), basic.last(), own.firstIndex(),
                 own.confState(), proposals.count(), reads.count(),
-                own.votes() && !recovery.isUnderRepair(own), group.isStopped());
+                own.votes() && !recovery.votingRight().isUnderRepair(own.membership()),
+                group.isStopped());
     }
 
     /** The group's internal state, even if it has stopped. */

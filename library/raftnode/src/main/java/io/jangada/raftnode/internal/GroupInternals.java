@@ -185,7 +185,8 @@ public final class GroupInternals {
 
     /** Whether this member has lost data, and waits for its repair. */
     public boolean hasLostData() {
-        return node.recovery().isUnderRepair(node.group().status()) && !isLeftBehind();
+        return node.recovery().votingRight().isUnderRepair(node.group().status().membership())
+                && !isLeftBehind();
     }
 
     /** Whether {@code peer} has told this run what it knows of this member's promises. Call it on the node loop. */

@@ -35,7 +35,8 @@ final class PageSender {
 
     private final long peer;
     private final Peers peers;
-    private final LossCheck check;
+    private final OwnReports own;
+    private final Witnesses witnesses;
     private final Map<Long, Recovery> shared = new HashMap<>();
     /** The groups for the next pages, the longest wait first. */
     private final SequencedSet<Long> due = new LinkedHashSet<>();
@@ -50,10 +51,11 @@ final class PageSender {
     private int waitTicks;
     private int waitedTicks;
 
-    PageSender(long peer, Peers peers, LossCheck check) {
+    PageSender(long peer, Peers peers, OwnReports own, Witnesses witnesses) {
         this.peer = peer;
         this.peers = peers;
-        this.check = check;
+        this.own = own;
+        this.witnesses = witnesses;
     }
 
     /** Puts {@code group} on one of the next pages. */
@@ -89,7 +91,7 @@ final class PageSender {
         if (open == null) {
             open = nextPage();
         }
-        Report report = check.pagedReport(peer).with(open.reports());
+        Report report = own.pagedReport(peer).with(open.reports());
         follows = report.follows();
         peers.send(peer, new ReportPage(number, first, open.hasMore(), report, open.gone()));
     }
@@ -107,7 +109,7 @@ final class PageSender {
                 gone.add(id);
                 continue;
             }
-            GroupReport report = check.report(peer, group);
+            GroupReport report = own.report(peer, group);
             if (report.votes()) {
                 group.votingRight().warned(peer, false);
             }
@@ -127,17 +129,17 @@ final class PageSender {
         for (Recovery group : page.groups()) {
             GroupReport sent = Objects.requireNonNull(page.reports().get(group.id()));
             group.votingRight().warned(peer, !sent.votes());
-            if (!check.counts(answer.answer())) {
+            if (!witnesses.counts(peer, answer.answer())) {
                 refused.add(group.id());
             } else if (sent.asks()) {
                 answered(group, answer.answer());
             }
         }
-        if (check.counts(answer.answer())) {
+        if (witnesses.counts(peer, answer.answer())) {
             due.addAll(refused);
             refused.clear();
         } else {
-            isWanted |= !check.pagedReport(peer).follows().equals(follows);
+            isWanted |= !own.pagedReport(peer).follows().equals(follows);
         }
         if (answer.lacksPages()) {
             first = number + 1;
@@ -148,7 +150,7 @@ final class PageSender {
 
     private void answered(Recovery group, RecoveryAnswer answer) {
         if (!answer.promises().containsKey(group.id())
-                || !check.report(peer, group).asks()) {
+                || !own.report(peer, group).asks()) {
             due.add(group.id());
         }
     }

@@ -47,7 +47,8 @@ public final class PagedReports {
     private final Peers table;
     private final MemberFile file;
     private final Groups<Recovery> groups;
-    private final LossCheck check;
+    private final OwnReports own;
+    private final Witnesses witnesses;
     private final PromiseLedger ledger;
     private final Map<Long, Seen> seen = new HashMap<>();
     private final Map<Long, PageSender> senders = new TreeMap<>();
@@ -63,12 +64,14 @@ public final class PagedReports {
      */
     private final Set<Long> deserted = new TreeSet<>();
 
-    public PagedReports(Peers table, MemberFile file, Groups<Recovery> groups, LossCheck check,
+    public PagedReports(Peers table, MemberFile file, Groups<Recovery> groups, OwnReports own,
+            Witnesses witnesses,
             PromiseLedger ledger) {
         this.table = table;
         this.file = file;
         this.groups = groups;
-        this.check = check;
+        this.own = own;
+        this.witnesses = witnesses;
         this.ledger = ledger;
     }
 
@@ -81,7 +84,7 @@ public final class PagedReports {
             return;
         }
         VotingRight right = group.votingRight();
-        Urgent urgent = new Urgent(right, right.state(), LossCheck.loss(group, file.saved()),
+        Urgent urgent = new Urgent(right, right.state(), OwnReports.loss(group, file.saved()),
                 right.logId(), group.status().electorate(), right.peersElectorate());
         EntryId durable = group.storage().durable();
         if (before == null || !before.urgent().equals(urgent)) {
@@ -196,7 +199,8 @@ public final class PagedReports {
     }
 
     private PageSender sender(long peer) {
-        return senders.computeIfAbsent(peer, ignored -> new PageSender(peer, table, check));
+        return senders.computeIfAbsent(peer,
+                ignored -> new PageSender(peer, table, own, witnesses));
     }
 
     private Set<Long> outside(long peer) {

@@ -45,6 +45,8 @@ public final class PromiseLedger {
     /** How long a run counts as alive after its last report. */
     private static final long ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
     private static final GroupReport UNKNOWN = new GroupReport(EntryId.ZERO, true, null, 0);
+    private static final RecoveryAnswer ASK_AGAIN = new RecoveryAnswer(Run.NONE, false, Map.of(),
+            Set.of(), Set.of(), Map.of(), Map.of());
 
     private record Heard(Run run, long nanos) {}
 
@@ -190,11 +192,21 @@ public final class PromiseLedger {
         if (keepsRun) {
             answer(peer, report, reply);
         } else if (!file.isFull()) {
-            // The answer may let the peer vote, so its run must be durable here first.
-            Set<Long> left = table.left();
-            file.update(record -> record.accept(peer, known, report.run(), left),
-                    () -> answer(peer, report, reply));
+            record(peer, report, reply);
         }
+    }
+
+    private void record(long peer, Report report, Consumer<RecoveryAnswer> reply) {
+        Run known = recorded(peer);
+        if (known.equals(Run.NONE) && !file.saved().remembers(report.known())) {
+            // The peer is about to prove a loss. StrayLogs must then see that this directory has never met it.
+            reply.accept(ASK_AGAIN);
+            return;
+        }
+        // The answer may let the peer vote, so its run must be durable here first.
+        Set<Long> left = table.left();
+        file.update(record -> record.accept(peer, known, report.run(), left),
+                () -> answer(peer, report, reply));
     }
 
     private Run recorded(long peer) {

@@ -84,14 +84,6 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
         }
     }
 
-    /** Whether this member has lost data, and does not have its former role back yet. */
-    public boolean isUnderRepair(GroupStatus status) {
-        Binding own = bindings.of(group.memberId());
-        return votingRight.state() == VotingRight.State.LOST_DATA
-                || ((own.owesVote() || own.at().index() > status.membership().index())
-                        && status.confState().learners().contains(group.memberId()));
-    }
-
     /** Called once {@code change}, of the entry {@code id}, is in force. The bindings already have it. */
     public void changed(EntryId id, ConfChange change) {
         rejoin.changed(id, change);

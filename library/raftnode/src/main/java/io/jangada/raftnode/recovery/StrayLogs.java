@@ -5,6 +5,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.raftnode.state.Groups;
 import io.jangada.wal.StoredGroup;
@@ -16,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Marks the logs that may stem from another history, so that no repair continues them.
+ * Marks the logs that may stem from another history, so that no repair continues them (docs/spec/StrayLogs.tla).
  *
  * <p>A majority may start on empty or old directories, elect a leader, and write. Both histories then use the same terms, so the true leader
  * would take the wrong entries for its own. Two things show that:
@@ -33,6 +34,17 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
         Supplier<List<StoredGroup>> stored, Executor fileWork) {
 
     private static final Logger LOGGER = Loggers.named("RaftHost");
+
+    /**
+     * Whether the run {@code lost}, which {@code witness} names, shows that this directory may have begun another history. A directory that
+     * was repaired before, or is a copy of the lost one, has its entries from the true group. So does one that has met no peer: it has only
+     * lost its record, and kept a log or a snapshot.
+     */
+    boolean mayHaveBegunAgain(long witness, Run lost) {
+        MemberRecord record = file.saved();
+        return !record.peers.isEmpty() && !record.peers.containsKey(witness)
+                && record.lostRuns.isEmpty() && !lost.sharesDirectory(record.run());
+    }
 
     /** Whether each log with a loss and with entries has its mark on the disk. */
     boolean areMarked() {

@@ -92,6 +92,8 @@ public final class VotingRight {
     private boolean isShortfallKnown;
     /** Whether this run has recovered. That repairs the losses of all earlier runs, including those that a peer reveals later. */
     private boolean hasRecovered;
+    /** Whether this start has seen a repair whose end it has not logged yet. */
+    private boolean wasUnderRepair;
     /** Written by the node loop, read by any thread. */
     private volatile State state;
     /** Written by the node loop, read by any thread. */
@@ -208,6 +210,13 @@ public final class VotingRight {
         return state == State.LOST_DATA && hadEntries;
     }
 
+    /** Whether this member has lost data, and does not have its former role back in {@code members}. */
+    public boolean isUnderRepair(AppliedMembership members) {
+        Binding own = bindings.of(start.member());
+        return state == State.LOST_DATA || ((own.owesVote() || own.at().index() > members.index())
+                && members.confState().learners().contains(start.member()));
+    }
+
     /** Takes the next step, if one is due. Called when the group starts, and after each change of members or bindings. */
     public void advance() {
         if (knowsMembers() && !isAlone()) {
@@ -223,6 +232,7 @@ public final class VotingRight {
         if (state == State.LOST_DATA) {
             if (binding.ends(token, membership.get().index()) && !isLeftBehind()) {
                 hasRecovered = true;
+                wasUnderRepair = true;
                 bindings.claim(binding);
                 state = State.RECOVERED;
                 events.accept(new GroupEvent.BindingsDue());
@@ -245,7 +255,6 @@ public final class VotingRight {
             losses.remove(group, () -> {
                 if (isCurrent.getAsBoolean()) {
                     startVoting();
-                    log(Level.INFO, "member has caught up and votes again", "");
                 }
             });
         }
@@ -386,6 +395,7 @@ public final class VotingRight {
         if (state == State.LOST_DATA) {
             state = State.ASKING;
             isShortfallKnown = false;
+            wasUnderRepair = false;
             answered.clear();
             majorityTicks = 0;
             log(Level.WARNING, "an operator has declared the group new", "");
@@ -395,6 +405,12 @@ public final class VotingRight {
 
     private void report() {
         events.accept(new GroupEvent.RecoveryAdvanced(votes()));
+        if (isUnderRepair(membership.get()) && knowsMembers()) {
+            wasUnderRepair = true;
+        } else if (wasUnderRepair && votes()) { // Operators wait for this line before they stop another member.
+            wasUnderRepair = false;
+            log(Level.INFO, "member has caught up and votes again", "");
+        }
     }
 
     private void log(Level level, String what, String more) {
