@@ -4,11 +4,14 @@ package io.jangada.simulation;
 import io.jangada.raftnode.GroupProblem;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -24,6 +27,9 @@ final class RepairLosses {
     private final RepairCluster cluster;
     private final RepairChecks checks;
     private final Chance chance;
+    private final Set<Long> everDamaged = new HashSet<>();
+    /** The hosts that have lost data again while another host shared no group with them. That one may name a run that they cannot place. */
+    private final Set<Long> proneToFalseLoss = new HashSet<>();
 
     RepairLosses(RepairCluster cluster) {
         this.cluster = cluster;
@@ -176,6 +182,12 @@ final class RepairLosses {
                                 .isPresent());
     }
 
+    /** Whether a group may go from the voters {@code before} to those {@code after}. Two voters cannot repair a false loss (ADR 5). */
+    boolean allowVoters(Collection<Long> before, Collection<Long> after) {
+        return Math.min(before.size(), after.size()) >= VOTERS_MIN || Stream
+                .concat(before.stream(), after.stream()).noneMatch(proneToFalseLoss::contains);
+    }
+
     /** Returns whether {@code host} may lose data, if need be after all faults have ended. */
     private boolean prepare(RepairHost host) throws IOException {
         if (!mayLoseData(host) && hasEnoughPeers(host) && chance.once(2)) {
@@ -203,6 +215,10 @@ final class RepairLosses {
 
     private void damage(RepairHost host) {
         host.damaged();
+        if (!everDamaged.add(host.id) && cluster.hosts.stream()
+                .anyMatch(other -> Collections.disjoint(other.groups(), host.groups()))) {
+            proneToFalseLoss.add(host.id);
+        }
         cluster.hosts.stream().filter(other -> other != host)
                 .forEach(other -> other.witnesses.remove(host.id));
     }

@@ -265,7 +265,7 @@ final class RepairRun {
 
     private void found() throws IOException {
         List<Long> founders = hostsAroundFocus(chance.oneOf(groupSizes));
-        if (cluster.groups().size() < GROUPS_MAX
+        if (cluster.groups().size() < GROUPS_MAX && losses.allowVoters(founders, founders)
                 && founders.stream().map(cluster::host).noneMatch(RepairHost::isDamaged)) {
             cluster.found(founders);
         }
@@ -293,7 +293,8 @@ final class RepairRun {
                 : chance.shuffled(cluster.hosts).stream().map(host -> host.id)
                         .sorted(Comparator.comparing(id -> leaves && group.voters.contains(id)))
                         .limit(chance.oneOf(groupSizes)).toList();
-        if (group.voters.equals(new TreeSet<>(voters))) {
+        if (group.voters.equals(new TreeSet<>(voters))
+                || !losses.allowVoters(group.voters, voters)) {
             return;
         }
         if (!losses.allowMove(group, voters.size())) {

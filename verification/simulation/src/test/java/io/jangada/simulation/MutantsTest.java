@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that the patches of all planted bugs still apply. The commands {@code mutants} and {@code regressions} check that
+ * Checks that the patches of all planted bugs still apply and compile. The commands {@code mutants} and {@code regressions} check that
  * the bugs are found.
  */
 class MutantsTest {
@@ -67,5 +69,15 @@ class MutantsTest {
         for (Path file : planted.keySet()) {
             assertThat(planted.get(file)).isNotEqualTo(Files.readAllLines(ROOT.resolve(file)));
         }
+    }
+
+    /** A patch still applies after the removal of a method that only its new lines call. */
+    @ParameterizedTest
+    @MethodSource("patches")
+    @Tag("thorough")
+    void compiles(Path patch, @TempDir Path classes) throws IOException {
+        Planting.compile(PlantedBug.read(patch), ROOT, classes);
+
+        assertThat(classes).isDirectoryRecursivelyContaining("glob:**.class");
     }
 }

@@ -88,7 +88,8 @@ final class Planting implements AutoCloseable {
         }
     }
 
-    private static void compile(PlantedBug bug, Path root, Path classes) throws IOException {
+    /** Compiles the sources that {@code bug} changes into the folder {@code classes}. */
+    static void compile(PlantedBug bug, Path root, Path classes) throws IOException {
         List<Path> changed = new ArrayList<>();
         for (Map.Entry<Path, List<String>> source : bug.sources(root).entrySet()) {
             Path file = classes.resolve(source.getKey().getFileName());
