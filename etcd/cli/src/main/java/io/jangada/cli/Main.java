@@ -37,6 +37,11 @@ public final class Main {
         if (args.length > 1 && args[0].equals("doctor") && args[1].equals("server")) {
             return DoctorServerCommand.execute(List.of(args).subList(2, args.length));
         }
+        if (args.length > 0 && args[0].equals("train")) {
+            // Tool loads all commands. The training would record them, and each member would load them at each start.
+            return configured(new CommandLine(Main.class).addSubcommand(TrainCommand.class))
+                    .execute(GoFlags.doubleDashed(args));
+        }
         boolean isEtcdctl = args.length > 0 && args[0].equals("etcdctl");
         Optional<Callable<Integer>> plain = PlainCall.of(
                 List.of(args).subList(isEtcdctl ? 1 : 0, args.length),
@@ -107,6 +112,10 @@ public final class Main {
         var line = new CommandLine(tool.root()).setCommandName(tool.program());
         commands.forEach(line::addSubcommand);
         line.getSubcommands().values().forEach(Main::addHintToGlobalFlags);
+        return configured(line);
+    }
+
+    private static CommandLine configured(CommandLine line) {
         line.setDefaultValueProvider(new EnvironmentDefaults(System.getenv()));
         line.setExecutionExceptionHandler(
                 (failure, failed, ignored) -> Failures.report(failure, failed.getCommandSpec()));
