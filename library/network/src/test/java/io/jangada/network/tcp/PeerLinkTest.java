@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.RecordingListener;
+import io.jangada.network.Samples;
 import io.jangada.network.codec.MessageCodec;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
@@ -12,6 +13,9 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -23,11 +27,12 @@ import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Peers that are silent for the keep-alive time. The tests decide when that time passes. */
+/** One link and a raw peer. The tests decide when the keep-alive time passes, and when the event loop runs. */
 class PeerLinkTest {
     /** Far more than the buffers of the system hold. */
     private static final int ENTRY_BYTES = 60 << 20;
@@ -88,6 +93,44 @@ class PeerLinkTest {
             assertThat(RecordingListener.next(heard.notes)).isNotNull(); // So the answer has arrived too.
         }
         assertThat(link.stats().connection().connects()).isEqualTo(1);
+    }
+
+    /** The loop reads the welcome, and then finds the message's task ahead of the one that tells the listener. */
+    @Test
+    void listenersNoteLeavesBeforeAMessageThatRacesTheWelcome() throws Exception {
+        heard.onConnected = id -> link.note(Bytes.utf8("first"));
+        peer.close();
+        peer = RawPeer.accept(server);
+        members.loop().submit(() -> channels.forEach(channel -> channel.pipeline()
+                .addFirst(beforeFirstRead(() -> link.send(1, Samples.numbered(1, 2, 1)))))).sync();
+
+        peer.welcome(2);
+
+        assertThat(peer.receive()).isEqualTo(new RawPeer.Received(FrameKind.NOTE, "first"));
+        assertThat(peer.receive().kind()).isEqualTo(FrameKind.MESSAGE);
+    }
+
+    @Test
+    void connectionThatAnotherThreadHasClosedDeliversNoMoreFrames() throws Exception {
+        Channel channel = channels.iterator().next();
+        Connection connection = channel.pipeline().get(Connection.class);
+        members.loop().submit(() -> channel.pipeline().addFirst(beforeFirstRead(
+                () -> CompletableFuture.runAsync(() -> connection.close("replaced")).join()))).sync();
+
+        peer.send(FrameKind.NOTE, ByteBuffer.allocate(1));
+
+        assertThat(peer.isClosedByOther()).isTrue();
+        assertThat(heard.notes).isEmpty();
+    }
+
+    private static ChannelHandler beforeFirstRead(Runnable action) {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                action.run();
+                context.fireChannelRead(bytes).pipeline().remove(this);
+            }
+        };
     }
 
     /** The frame takes longer than the time to keep the connection alive. */
