@@ -118,7 +118,7 @@ final class Observation {
 
     private Vote vote(RaftStatus status, Stored stored) {
         if (condition.isLeftBehind()) {
-            return Vote.LEFT_BEHIND;
+            return status.confState().voters().size() > 1 ? Vote.STRAY : Vote.LEFT_BEHIND;
         }
         if (condition.hasLostData()) {
             return Vote.LOST_DATA;

@@ -33,7 +33,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
 
     /** Whether a member votes, or why it does not. */
     enum Vote {
-        VOTES, LEARNER, JOINS, ASKS, LOST_DATA, LEFT_BEHIND
+        VOTES, LEARNER, JOINS, ASKS, LOST_DATA, STRAY, LEFT_BEHIND
     }
 
     /** A state of the cluster that only an operator can end. */
@@ -110,6 +110,9 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             case LOST_DATA -> Optional.of(Finding.warning(Check.VOTE,
                     name + " has lost data and does not vote until it has caught up",
                     "The leader repairs it. Keep the other members running, and keep their directories."));
+            case STRAY -> Optional.of(Finding.problem(Check.VOTE,
+                    name + " does not vote: it may have another history than its peers, so one side has started on the wrong directories",
+                    "Keep all directories. Check each member's volume, and restart it on its true directory."));
             case LEFT_BEHIND -> Optional.of(Finding.problem(Check.VOTE,
                     name + " votes alone in a group that has others: its directory was empty or old",
                     "Start the other members. If they are a majority, it joins them by itself, and loses the writes that it has accepted alone. "

@@ -66,7 +66,8 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
         shared.member().set(member);
         member.node().addObserver(new MemberObserver(member.memberId(), leases, shared.metrics(),
                 () -> shared.ending().removed(member.memberId(), shared.threads().serverLoop()),
-                data.repair()::stopped));
+                failure -> data.repair().stopped(failure,
+                        member.node().status().confState().voters().size())));
     }
 
     private void startDuties(ServerThreads threads, AppliedEffects effects) {

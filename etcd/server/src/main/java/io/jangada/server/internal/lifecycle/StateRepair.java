@@ -206,8 +206,17 @@ final class StateRepair {
         wasNamed = corrupt;
     }
 
-    /** The group has stopped with {@code failure}. Node loop; blocks while it records the repair. */
-    void stopped(Throwable failure) {
+    /** The group, which has {@code voterCount} voters here, has stopped with {@code failure}. Node loop; blocks while it records the repair. */
+    void stopped(Throwable failure, int voterCount) {
+        if (failure instanceof LeftBehindException left && voterCount > 1) {
+            // Each history had a majority. Only the operator knows which one is true.
+            ending.leave(
+                    new StartException(("member %x may have another history than the leader %x:"
+                            + " one side has started on the wrong directories. Check each member's volume. Only if"
+                            + " the others have your data and accept writes, move this data directory away, and"
+                            + " start again").formatted(identity.memberId(), left.leader().id())));
+            return;
+        }
         boolean needsSnapshot = failure instanceof UnknownVersionException
                 || failure instanceof LargeEntries.TooLargeException;
         if (needsSnapshot && peerUrls().size() > 1) {

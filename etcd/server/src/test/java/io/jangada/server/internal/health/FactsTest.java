@@ -83,6 +83,7 @@ class FactsTest {
         "JOINS | warning vote: m1 does not vote until it has caught up",
         "ASKS | warning vote: m1 does not vote until a majority",
         "LOST_DATA | warning vote: m1 has lost data",
+        "STRAY | problem vote: m1 does not vote: it may have another history",
         "LEFT_BEHIND | problem vote: m1 votes alone"})
     void memberSaysWhyItDoesNotVote(Vote vote, String begin) {
         member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 0, vote, Split.NONE);

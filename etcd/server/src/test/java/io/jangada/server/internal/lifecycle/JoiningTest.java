@@ -164,6 +164,49 @@ class JoiningTest {
         }
     }
 
+    /** Founder 2 has never run. It begins the cluster again with the other two, whose volumes are missing. */
+    @Tag("thorough")
+    @Test
+    void memberWithAnotherHistoryThanTheLeaderStopsAndKeepsItsData() throws Exception {
+        List<String> urls = List.of(freeUrl(), freeUrl(), freeUrl());
+        String cluster = "m0=%s,m1=%s,m2=%s".formatted(urls.toArray());
+        List<ServerConfig> founders = new ArrayList<>();
+        for (int i = 0; i < urls.size(); i++) {
+            founders.add(config("m" + i, urls.get(i)).initialCluster(cluster).build());
+        }
+        try (EtcdServer zero = EtcdServer.start(founders.get(0));
+                EtcdServer one = EtcdServer.start(founders.get(1))) {
+            zero.ready().get();
+            one.ready().get();
+        }
+        Files.move(folder.resolve("m0"), folder.resolve("volume0"));
+        Files.move(folder.resolve("m1"), folder.resolve("volume1"));
+
+        try (EtcdServer one = EtcdServer.start(founders.get(1));
+                EtcdServer two = EtcdServer.start(founders.get(2))) {
+            try (EtcdServer empty = EtcdServer.start(founders.get(0))) {
+                for (EtcdServer member : List.of(empty, one, two)) {
+                    member.ready().get();
+                }
+            }
+            Files.move(folder.resolve("m0"), folder.resolve("empty"));
+            Files.move(folder.resolve("volume0"), folder.resolve("m0"));
+            for (int start = 0; start < 2; start++) {
+                try (EtcdServer mounted = EtcdServer.start(founders.get(0))) {
+                    assertThatThrownBy(() -> mounted.stopped().get())
+                            .hasCauseInstanceOf(StartException.class)
+                            .hasMessageContaining("may have another history");
+                }
+            }
+            assertThat(folder.resolve("m0/member/db.corrupt")).doesNotExist();
+
+            Files.move(folder.resolve("m0"), folder.resolve("kept"));
+            try (EtcdServer advised = EtcdServer.start(founders.get(0))) {
+                advised.ready().get();
+            }
+        }
+    }
+
     /** A client repeats this call. If the first call still waited for the learner, the second one would find no learner to promote. */
     @Test
     void promotionOfAnUnreachableLearnerFailsAtOnce() throws Exception {
