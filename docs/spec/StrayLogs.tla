@@ -6,7 +6,7 @@ A majority starts on the wrong directories, elects a leader, and writes. Those e
 tell them apart. Some members then return to their true directories, and offer to repair the others.
 
 The guards. Without any one of them TLC finds a stray log without a mark:
-  stranger  A directory marks its log if a peer that it has never met proves its first loss.
+  stranger  A directory marks its log if a directory that it has never met proves its first loss.
   wait      It records no new peer that names a run which it lacks. It would seem to have met that peer.
   disown    It marks its log if a peer follows a run that the peer never had.
 
@@ -40,6 +40,7 @@ Astray == {m \in Late : place[m] = "wrong"}
 \* A true directory has recorded the true runs, and keeps them: see Witness.tla.
 NamesMissingRun(p, m) == place[p] = "true" /\ ~wrong[m].hasLoss
 Doubts(m, p) == wrong[m].known[p] \notin {"none", Shared, place[p]}
+IsStranger(m, p) == p \notin Recorded(m) \/ Doubts(m, p)
 
 Init ==
     /\ place = [m \in Members |-> IF m \in Late THEN "wrong" ELSE "true"]
@@ -73,9 +74,9 @@ Write(S) ==
 \* A member marks only a log with entries. An empty directory has those only if it is stray.
 \* Class: LossCheck
 RecordLoss(m, p) ==
-    /\ NamesMissingRun(p, m) /\ ~Doubts(m, p)
+    /\ NamesMissingRun(p, m)
     /\ wrong' = [wrong EXCEPT ![m].hasLoss = TRUE,
-                              ![m].isMarked = "stranger" \in Guards /\ ~Copies /\ isStray[m] /\ Recorded(m) # {} /\ p \notin Recorded(m)]
+                              ![m].isMarked = "stranger" \in Guards /\ ~Copies /\ isStray[m] /\ Recorded(m) # {} /\ IsStranger(m, p)]
     /\ UNCHANGED <<place, isStray>>
 
 Next ==

@@ -4,7 +4,9 @@ package io.jangada.raftnode;
 /**
  * The reason why a group stops on a member that may have written its own history, while the group has continued without it. The member was
  * the only voter on an emptied directory, or on a copy from before the others were added. Or it has formed a majority with other members
- * on such directories. The writes of that history are not part of the group. {@linkplain RaftNode#export Export} them if you need them. Then
+ * on such directories. The member cannot tell which history you want, so check first that the leader has your data.
+ *
+ * <p>The writes of this member's history are not part of the group. {@linkplain RaftNode#export Export} them if you need them. Then
  * {@linkplain RaftHost#destroy destroy} the group here, and start it with {@link GroupStart#JOIN} and an empty state.
  */
 public final class LeftBehindException extends RuntimeException {
@@ -16,7 +18,8 @@ public final class LeftBehindException extends RuntimeException {
     public LeftBehindException(long member, long group, Member leader) {
         super("member " + Long.toHexString(member) + " may have its own history of group " + group
                 + ", which has other members, led by " + Long.toHexString(leader.id()) + ": the "
-                + "data directory was emptied, or is an old copy. Export the group here if you need"
+                + "data directory was emptied, or is an old copy, unless the leader's is. Check that the"
+                + " leader has your data. Export the group here if you need"
                 + " the writes that it accepted alone. Then destroy this group on this host, and"
                 + " start it with GroupStart.JOIN and an empty state");
         this.leader = leader;

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -113,6 +114,48 @@ class ReplacedMemberTest {
         }
         hosts.write(1, 1, "second");
         hosts.awaitLines(3, 1, "first", "second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberThatStaysOnItsEmptyDirectoryHoldsUpNoMajority(boolean stops) throws IOException {
+        Map<Long, MemoryDisk> volumes = new TreeMap<>(cluster.disks);
+        volumes.keySet().forEach(hosts::crash);
+        cluster.disks.clear();
+        for (long id : volumes.keySet()) {
+            start(id);
+        }
+        hosts.write(3, 1, "wrong");
+        hosts.pause();
+        restartOn(1, requireNonNull(volumes.get(1L)));
+        hosts.pause();
+        if (stops) {
+            hosts.crash(3);
+        }
+
+        restartOn(2, requireNonNull(volumes.get(2L)));
+
+        hosts.awaitVote(1, 1);
+        hosts.write(1, 1, "second");
+        hosts.awaitLines(2, 1, "first", "second");
+    }
+
+    @Test
+    void replacedDiskIsRepairedAlthoughANewMemberAnswersFirst() throws IOException {
+        MemoryDisk old = restartOn(1, new MemoryDisk());
+        hosts.awaitVote(1, 1);
+        addLearner(4);
+        hosts.crash(1);
+        hosts.pause();
+        cluster.loses = parcel -> parcel.to() == 1 && parcel.from() != 4;
+        restartOn(1, old);
+        cluster.await(
+                () -> hosts.node(1, 1).running().recovery().votingRight().hasUnprovenEntries(),
+                "the proof");
+
+        cluster.loses = parcel -> false;
+
+        hosts.awaitVote(1, 1);
     }
 
     /** Both histories have the same term, so the leader's log would continue the wrong one. */
@@ -237,10 +280,7 @@ class ReplacedMemberTest {
     /** The third disk cannot tell whether the first one came before it or after it. ADR 5 names this cost. */
     @Test
     void absentPeerThatKnowsTheFirstOfThreeDisksCausesOneMoreRepair() throws IOException {
-        hosts.open(4);
-        hosts.start(4, Hosts.config(1, GroupStart.JOIN, 4));
-        hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(4)));
-        hosts.pause();
+        addLearner(4);
         hosts.crash(4);
         for (int loss = 0; loss < 2; loss++) {
             restartOn(1, new MemoryDisk());
@@ -264,10 +304,7 @@ class ReplacedMemberTest {
 
     @Test
     void learnerRevealsAStrayLog() throws IOException {
-        hosts.open(4);
-        hosts.start(4, Hosts.config(1, GroupStart.JOIN, 4));
-        hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(4)));
-        hosts.pause();
+        addLearner(4);
         List.of(2L, 3L, 4L).forEach(hosts::crash);
         restartOn(1, new MemoryDisk());
         cluster.disks.remove(3L);
@@ -447,6 +484,13 @@ class ReplacedMemberTest {
         hosts.crash(3);
         hosts.write(2, 1, "second");
         hosts.awaitLines(1, 1, "first", "second");
+    }
+
+    private void addLearner(long id) throws IOException {
+        hosts.open(id);
+        hosts.start(id, Hosts.config(1, GroupStart.JOIN, id));
+        hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(id)));
+        hosts.pause();
     }
 
     private Binding bindingOf(long member) {

@@ -115,7 +115,8 @@ class PeerLinkTest {
         Channel channel = channels.iterator().next();
         Connection connection = channel.pipeline().get(Connection.class);
         members.loop().submit(() -> channel.pipeline().addFirst(beforeFirstRead(
-                () -> CompletableFuture.runAsync(() -> connection.close("replaced")).join()))).sync();
+                () -> CompletableFuture.runAsync(() -> connection.close("replaced")).join())))
+                .sync();
 
         peer.send(FrameKind.NOTE, ByteBuffer.allocate(1));
 

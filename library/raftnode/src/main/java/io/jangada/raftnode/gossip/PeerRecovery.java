@@ -95,7 +95,7 @@ public final class PeerRecovery {
             Bindings bindings, Supplier<BasicStatus> core) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
                 (level, event, id) -> group.level(level, event), losses, bindings,
-                witnesses::knowsMissingRun,
+                witnesses::mayProveLoss,
                 scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
@@ -175,12 +175,12 @@ public final class PeerRecovery {
     }
 
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
-        witnesses.receiveReport(peer, report);
+        check.receiveReport(peer, report);
         ledger.receiveReport(peer, report, reply);
     }
 
     void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {
-        witnesses.receiveReport(peer, page.report());
+        check.receiveReport(peer, page.report());
         ledger.receivePage(peer, page, reply);
     }
 

@@ -194,7 +194,7 @@ public final class GroupInternals {
         return node.recovery().votingRight().hasAnswerOf(peer);
     }
 
-    /** Whether this member began the group anew and alone, although the group has other members. */
+    /** Whether this member may have written another history than the group, alone or with other members. */
     public boolean isLeftBehind() {
         return node.recovery().votingRight().isLeftBehind();
     }

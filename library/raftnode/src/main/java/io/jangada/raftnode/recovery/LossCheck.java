@@ -5,6 +5,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.VotingRight.State;
 import io.jangada.raftnode.state.Groups;
@@ -27,17 +28,22 @@ import java.util.function.BiConsumer;
 public final class LossCheck {
     /** How long a peer may hear another process with this member's ID before this one stops. The other process may just have ended. */
     private static final long CONFLICT_NANOS = Duration.ofSeconds(6).toNanos();
+    /** How long the peers that this directory has met may prove its loss first, which keeps its logs from being marked as stray. */
+    private static final long STRANGER_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final MemberFile file;
     private final Groups<Recovery> groups;
     private final PromiseLedger ledger;
     private final Witnesses witnesses;
     private final LossScope scope;
+    private final SparedLogs spared;
     private final Clock clock;
     /** By peer, when it first said that an unknown run of this member is alive. */
     private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
     /** The groups that only wait for the voters beyond a majority. */
     private final Set<Long> waiting = new TreeSet<>();
+    /** By peer, when it first proved a loss as a stranger. */
+    private final Map<Long, Long> strangerSinceNanos = new HashMap<>();
 
     public LossCheck(MemberFile file, Groups<Recovery> groups, PromiseLedger ledger,
             Witnesses witnesses, LossScope scope, Clock clock) {
@@ -47,6 +53,7 @@ public final class LossCheck {
         this.witnesses = witnesses;
         this.scope = scope;
         this.clock = clock;
+        spared = new SparedLogs(ledger.strays(), witnesses);
     }
 
     /** Lets a group that may have changed check its answers. */
@@ -70,6 +77,14 @@ public final class LossCheck {
         }
     }
 
+    /** Takes the runs and the logs in the report of {@code peer}. */
+    public void receiveReport(long peer, Report report) {
+        witnesses.receiveReport(peer, report);
+        if (witnesses.knewLostRun(peer)) {
+            forEach(report.durable(), (group, log) -> spared.peerHas(peer, group, log));
+        }
+    }
+
     /**
      * Handles the answer of {@code peer}.
      *
@@ -82,8 +97,7 @@ public final class LossCheck {
         }
         switch (verdict) {
             case NO_LOSS -> passToGroups(peer, answer);
-            case UNDECIDED -> {
-            } // This member asks again.
+            case UNDECIDED -> new TreeSet<>(answer.promises().keySet()).forEach(this::update);
             case SECOND_PROCESS -> failIfConflictLasts(peer, answer.known());
             case LOST_RUN -> recordLostRun(peer, answer.known());
             case SUCCESSOR -> {
@@ -95,16 +109,24 @@ public final class LossCheck {
     }
 
     private void failIfConflictLasts(long peer, Run other) throws IOException {
-        long nowNanos = clock.nanos();
-        long sinceNanos = conflictSinceNanos.computeIfAbsent(peer, ignored -> nowNanos);
-        if (nowNanos - sinceNanos >= CONFLICT_NANOS) {
+        if (hasLasted(conflictSinceNanos, peer, CONFLICT_NANOS)) {
             throw new IOException(("another process runs as member %x (run %s): peer %x hears it."
                     + " Two copies of one data directory must not run; stop one of them")
                     .formatted(file.saved().identity.memberId(), other.number(), peer));
         }
     }
 
+    private boolean hasLasted(Map<Long, Long> sinceNanos, long peer, long spanNanos) {
+        long nowNanos = clock.nanos();
+        return nowNanos - sinceNanos.computeIfAbsent(peer, ignored -> nowNanos) >= spanNanos;
+    }
+
     private void passToGroups(long peer, RecoveryAnswer answer) {
+        forEach(answer.promises(), (group, promise) -> {
+            if (ledger.of(peer).reports(group.id())) { // That report may have come before the group's start, or before its mark.
+                spared.peerHas(peer, group, ledger.lastReport(peer, group.id()).durable());
+            }
+        });
         forEach(answer.electorates(), (group, voters) -> group.firstEntries().peerNames(voters));
         if (witnesses.counts(peer, answer)) {
             RecoveryAnswer proof = witnesses.isExcused(peer) ? withoutPromises(answer) : answer;
@@ -166,9 +188,11 @@ public final class LossCheck {
             isRecorded &= !scope.covers(group.id()) || recordLoss(group, peer, run);
         }
         StrayLogs strays = ledger.strays();
-        if (strays.mayHaveBegunAgain(peer, run) && !strays.areMarked()) {
-            strays.mark();
-        } else if (isRecorded && !file.isFull()) {
+        if (ledger.isStranger(peer) && strays.mayHaveBegunAgain(run) && !strays.areMarked()) {
+            if (hasLasted(strangerSinceNanos, peer, STRANGER_WAIT_NANOS)) {
+                strays.mark();
+            }
+        } else if (isRecorded && !file.isFull() && spared.mark()) {
             scope.record(run, started);
         }
     }

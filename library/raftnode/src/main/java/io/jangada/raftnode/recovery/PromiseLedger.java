@@ -219,6 +219,11 @@ public final class PromiseLedger {
                 && !accepted.contains(peer);
     }
 
+    /** Whether this directory may never have met the one on which {@code peer} runs. */
+    boolean isStranger(long peer) {
+        return recorded(peer).equals(Run.NONE) || doubts(peer);
+    }
+
     /** Whether {@code report} admits that its directory lacks the run that this member has recorded. */
     boolean admitsLoss(long peer, Report report) {
         return report.isProvisional() && report.follows().equals(recorded(peer))

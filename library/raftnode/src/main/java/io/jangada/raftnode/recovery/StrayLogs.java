@@ -7,6 +7,7 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.state.BindingsFile;
+import io.jangada.raftnode.state.BindingsFile.Doubt;
 import io.jangada.raftnode.state.Groups;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
@@ -20,11 +21,12 @@ import java.util.function.Supplier;
  * Marks the logs that may stem from another history, so that no repair continues them (docs/spec/StrayLogs.tla).
  *
  * <p>A majority may start on empty or old directories, elect a leader, and write. Both histories then use the same terms, so the true leader
- * would take the wrong entries for its own. Two things show that:
+ * would take the wrong entries for its own. Three things show that:
  *
  * <ul>
  * <li>A peer that has never met this directory proves its first loss, by a run of another directory.
  * <li>A peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this directory has recorded.
+ * <li>A peer has entries of a group that this member has continued alone: see {@link SparedLogs}.
  * </ul>
  *
  * <p>Thread-safe: immutable.
@@ -36,28 +38,35 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
     private static final Logger LOGGER = Loggers.named("RaftHost");
 
     /**
-     * Whether the run {@code lost}, which {@code witness} names, shows that this directory may have begun another history. A directory that
+     * Whether the run {@code lost}, which a stranger names, shows that this directory may have begun another history. A directory that
      * was repaired before, or is a copy of the lost one, has its entries from the true group. So does one that has met no peer: it has only
      * lost its record, and kept a log or a snapshot.
      */
-    boolean mayHaveBegunAgain(long witness, Run lost) {
+    boolean mayHaveBegunAgain(Run lost) {
         MemberRecord record = file.saved();
-        return !record.peers.isEmpty() && !record.peers.containsKey(witness)
+        return !record.peers.isEmpty()
                 && record.lostRuns.isEmpty() && !lost.sharesDirectory(record.run());
     }
 
     /** Whether each log with a loss and with entries has its mark on the disk. */
     boolean areMarked() {
-        return suspects().stream().allMatch(id -> bindings.isStray(id) && bindings.isSaved(id));
+        return areMarked(suspects(), Doubt.STRAY);
+    }
+
+    boolean areMarked(List<Long> logs, Doubt doubt) {
+        return logs.stream().allMatch(id -> bindings.doubt(id) == doubt && bindings.isSaved(id));
     }
 
     /** Marks those logs at once, and stores that in the background. */
     void mark() {
-        List<Long> suspects = suspects();
-        suspects.forEach(id -> bindings.markStray(id, true));
+        mark(suspects(), Doubt.STRAY);
+    }
+
+    void mark(List<Long> logs, Doubt doubt) {
+        logs.forEach(id -> bindings.mark(id, doubt));
         fileWork.execute(() -> {
             try {
-                for (long id : suspects) {
+                for (long id : logs) {
                     bindings.save(id);
                 }
             } catch (IOException failed) { // The peer's next report brings another attempt.
@@ -78,14 +87,12 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
 
     /** Called when a group starts with {@code log}. Clears its mark if it has given up its entries, or begins a recovered generation. Blocks. */
     public void start(long group, EntryId log) throws IOException {
-        if (!bindings.isStray(group)) {
-            return;
-        }
-        if (Generations.isPastStart(log)) {
-            file.add(group); // An earlier release may have ended the loss, and kept the entries.
-        } else {
-            bindings.markStray(group, false);
+        Doubt doubt = bindings.doubt(group);
+        if (doubt != Doubt.NONE && !Generations.isPastStart(log)) {
+            bindings.mark(group, Doubt.NONE);
             bindings.save(group);
+        } else if (doubt == Doubt.STRAY) {
+            file.add(group); // An earlier release may have ended the loss, and kept the entries.
         }
     }
 }

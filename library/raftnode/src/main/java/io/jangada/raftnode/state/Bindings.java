@@ -50,11 +50,14 @@ public final class Bindings {
 
     /** Whether the log on this disk may stem from another history. */
     public boolean isStray() {
-        return file.isStray(group);
+        return file.doubt(group) == BindingsFile.Doubt.STRAY;
     }
 
     /** Records that {@code binding} names the log on this disk. */
     public synchronized void claim(Binding binding) {
+        if (!isStray()) {
+            file.mark(group, BindingsFile.Doubt.NONE);
+        }
         set(new EntryId(binding.at().term(), binding.logId()), table.byMember());
     }
 
@@ -108,7 +111,7 @@ public final class Bindings {
 
     /** Lets any log of {@code members} count again, whatever the entries before {@code at} say. For a forced cluster, which keeps its log. */
     public synchronized void clear(EntryId at, Set<Long> members) {
-        file.markStray(group, false);
+        file.mark(group, BindingsFile.Doubt.NONE);
         set(EntryId.ZERO, Map.of());
         members.forEach(member -> learn(member, new Binding(at, 0, 0, false)));
     }

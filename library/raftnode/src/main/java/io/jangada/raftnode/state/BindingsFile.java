@@ -25,27 +25,38 @@ public final class BindingsFile {
     /** One bad sector must not damage both copies. */
     private static final int SECTOR_BYTES = 4_096;
 
+    /** Whether the log on this disk may stem from another history. */
+    public enum Doubt {
+        NONE,
+        /** It may, so no repair may bind it. */
+        STRAY,
+        /** It was an only voter's when the host found its first loss. No peer of its group has spoken against it. */
+        SPARED
+    }
+
     /**
      * The bindings of one group.
      *
      * @param own the entry that has bound this member to the log on this disk
-     * @param isStray whether that log may stem from another history, so that no repair may bind it
      */
-    record Table(EntryId own, Map<Long, Binding> byMember, boolean isStray) {
+    record Table(EntryId own, Map<Long, Binding> byMember, Doubt doubt) {
 
-        static final Table EMPTY = new Table(EntryId.ZERO, Map.of(), false);
+        static final Table EMPTY = new Table(EntryId.ZERO, Map.of(), Doubt.NONE);
 
         Table {
             byMember = Map.copyOf(byMember);
         }
 
         void write(FieldWriter out) {
-            out.entryId(own).map(byMember, one -> one.write(out)).flag(isStray);
+            out.entryId(own).map(byMember, one -> one.write(out)).flag(doubt == Doubt.STRAY)
+                    .flag(doubt == Doubt.SPARED);
         }
 
         static Table read(FieldReader in) {
-            return new Table(in.entryId(), in.map(Binding.COUNT_MAX, () -> Binding.read(in)),
-                    in.flag());
+            EntryId own = in.entryId();
+            Map<Long, Binding> byMember = in.map(Binding.COUNT_MAX, () -> Binding.read(in));
+            Doubt stray = in.flag() ? Doubt.STRAY : Doubt.NONE;
+            return new Table(own, byMember, in.flag() ? Doubt.SPARED : stray);
         }
     }
 
@@ -68,16 +79,15 @@ public final class BindingsFile {
 
     /** Returns the new table. */
     Table put(long group, EntryId own, Map<Long, Binding> byMember) {
-        return update(group, before -> new Table(own, byMember, before.isStray()));
+        return update(group, before -> new Table(own, byMember, before.doubt()));
     }
 
-    /** See {@link Table#isStray}. */
-    public boolean isStray(long group) {
-        return get(group).isStray();
+    public Doubt doubt(long group) {
+        return get(group).doubt();
     }
 
-    public void markStray(long group, boolean isStray) {
-        update(group, before -> new Table(before.own(), before.byMember(), isStray));
+    public void mark(long group, Doubt doubt) {
+        update(group, before -> new Table(before.own(), before.byMember(), doubt));
     }
 
     private Table update(long group, UnaryOperator<Table> change) {

@@ -1,0 +1,74 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.recovery;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.state.BindingsFile.Doubt;
+import io.jangada.wal.StoredGroup;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Keeps the proof of a host's first loss for the groups that it spares. An only voter continues after a loss that outsiders prove, because
+ * nobody could repair it. But the lost disk may have had other members in that group, which are away. When one of them returns, the log
+ * becomes {@linkplain StrayLogs stray}, however often the member has restarted, and whomever it has added since. Belongs to the node loop.
+ */
+final class SparedLogs {
+    private record Joiner(long peer, long group) {}
+
+    private final StrayLogs strays;
+    private final Witnesses witnesses;
+    /** The peers that had no entries of a spared group in this run. Their later entries come from this member's history. */
+    private final Set<Joiner> joiners = new HashSet<>();
+
+    SparedLogs(StrayLogs strays, Witnesses witnesses) {
+        this.strays = strays;
+        this.witnesses = witnesses;
+    }
+
+    /**
+     * Marks the logs that the loss which is being recorded spares. A later loss marks none: its witness may be a former member that knows
+     * an earlier disk.
+     *
+     * @return whether the marks are durable
+     */
+    boolean mark() {
+        if (!strays.file().saved().lostRuns.isEmpty()) {
+            return true;
+        }
+        List<Long> spared = strays.stored().get().stream().filter(this::isSpared)
+                .map(StoredGroup::group).toList();
+        boolean areMarked = strays.areMarked(spared, Doubt.SPARED);
+        if (!areMarked) {
+            strays.mark(spared, Doubt.SPARED);
+        }
+        return areMarked;
+    }
+
+    private boolean isSpared(StoredGroup log) {
+        long id = log.group();
+        Recovery group = strays.groups().get(id);
+        return strays.scope().covers(id) && !strays.file().has(id)
+                && strays.bindings().doubt(id) != Doubt.STRAY
+                && (group == null
+                        ? log.mark().confState().voters().size() == 1
+                        : group.votingRight().isAlone());
+    }
+
+    /** Takes the term and the commit index that {@code peer} has in {@code group}. */
+    void peerHas(long peer, Recovery group, EntryId log) {
+        long id = group.id();
+        if (strays.bindings().doubt(id) != Doubt.SPARED || !witnesses.knewLostRun(peer)) {
+            return;
+        }
+        if (!Generations.isPastStart(log)) {
+            joiners.add(new Joiner(peer, id));
+        } else if (group.isOwn(log) && !joiners.contains(new Joiner(peer, id))
+                && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
+            strays.mark(List.of(id), Doubt.STRAY);
+            group.votingRight()
+                    .lost("peer %x has entries of the group, and knew a lost run".formatted(peer));
+        }
+    }
+}
