@@ -6,13 +6,13 @@ A majority starts on the wrong directories, elects a leader, and writes. Those e
 tell them apart. Some members then return to their true directories, and offer to repair the others.
 
 The guards. Without any one of them TLC finds a stray log without a mark:
-  stranger  A directory marks its log if a directory that it has never met proves its first loss.
+  stranger  A directory marks its log if a peer that it has never met proves its first loss.
   wait      It records no new peer that names a run which it lacks. It would seem to have met that peer.
   disown    It marks its log if a peer follows a run that the peer never had.
 
 What the model leaves out:
   - Elections and repairs. An unmarked stray log counts as continued once it has a loss.
-  - Restarts: all that a member knows here is on its disk.
+  - Restarts: all that a member knows here is on its disk. The loss and the mark are one step, although they go to two files.
   - A run is only the name of its directory. A link may work in one direction: a report and its answer are separate steps.
 *)
 EXTENDS Naturals, FiniteSets
@@ -40,7 +40,6 @@ Astray == {m \in Late : place[m] = "wrong"}
 \* A true directory has recorded the true runs, and keeps them: see Witness.tla.
 NamesMissingRun(p, m) == place[p] = "true" /\ ~wrong[m].hasLoss
 Doubts(m, p) == wrong[m].known[p] \notin {"none", Shared, place[p]}
-IsStranger(m, p) == p \notin Recorded(m) \/ Doubts(m, p)
 
 Init ==
     /\ place = [m \in Members |-> IF m \in Late THEN "wrong" ELSE "true"]
@@ -74,9 +73,9 @@ Write(S) ==
 \* A member marks only a log with entries. An empty directory has those only if it is stray.
 \* Class: LossCheck
 RecordLoss(m, p) ==
-    /\ NamesMissingRun(p, m)
+    /\ NamesMissingRun(p, m) /\ ~Doubts(m, p)
     /\ wrong' = [wrong EXCEPT ![m].hasLoss = TRUE,
-                              ![m].isMarked = "stranger" \in Guards /\ ~Copies /\ isStray[m] /\ Recorded(m) # {} /\ IsStranger(m, p)]
+                              ![m].isMarked = "stranger" \in Guards /\ ~Copies /\ isStray[m] /\ Recorded(m) # {} /\ p \notin Recorded(m)]
     /\ UNCHANGED <<place, isStray>>
 
 Next ==

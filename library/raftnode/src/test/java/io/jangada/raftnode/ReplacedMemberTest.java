@@ -116,28 +116,52 @@ class ReplacedMemberTest {
         hosts.awaitLines(3, 1, "first", "second");
     }
 
+    /** All have started on empty directories, so each side has recorded a run that the other lacks. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void memberThatStaysOnItsEmptyDirectoryHoldsUpNoMajority(boolean stops) throws IOException {
+    void disputedMajorityWaitsAndWarns(boolean isLastVolumeLost) throws IOException {
         Map<Long, MemoryDisk> volumes = new TreeMap<>(cluster.disks);
         volumes.keySet().forEach(hosts::crash);
         cluster.disks.clear();
         for (long id : volumes.keySet()) {
             start(id);
         }
-        hosts.write(3, 1, "wrong");
         hosts.pause();
-        restartOn(1, requireNonNull(volumes.get(1L)));
-        hosts.pause();
-        if (stops) {
-            hosts.crash(3);
+        volumes.keySet().forEach(hosts::crash);
+
+        try (LogLines log = new LogLines()) {
+            restartOn(1, requireNonNull(volumes.get(1L)));
+            start(2);
+            start(3);
+            cluster.loops.runFor(Duration.ofMinutes(1));
+
+            assertThat(volumes.keySet()).noneMatch(id -> hosts.node(id, 1).status().votes());
+            assertThat(log.beginningWith("this member or its peer runs on the wrong")).hasSize(4);
         }
-
         restartOn(2, requireNonNull(volumes.get(2L)));
+        restartOn(3, isLastVolumeLost ? new MemoryDisk() : requireNonNull(volumes.get(3L)));
+        hosts.awaitVote(3, 1);
+        hosts.awaitLines(3, 1, "first");
+    }
 
-        hosts.awaitVote(1, 1);
-        hosts.write(1, 1, "second");
-        hosts.awaitLines(2, 1, "first", "second");
+    /** Member 4 has never met member 1, so it accepts the stray directory, and begins the repair as soon as it hears of the loss. */
+    @Test
+    void strayLogIsMarkedBeforeANewLeaderCanRepairIt() throws IOException {
+        hosts.crash(1);
+        addLearner(4);
+        hosts.done(hosts.node(2, 1).membership().move(3, Hosts.member(4), Cluster.LONG));
+        hosts.lead(4, 1);
+        cluster.loses = parcel -> parcel.from() % 2 != parcel.to() % 2;
+        restartOn(3, new MemoryDisk());
+        restartOn(1, new MemoryDisk());
+        hosts.write(1, 1, "wrong");
+        hosts.crash(3);
+
+        cluster.loses = parcel -> false;
+        cluster.loops.runFor(Cluster.LONG);
+
+        assertThat(hosts.node(1, 1).running().group().status().failure())
+                .containsInstanceOf(LeftBehindException.class);
     }
 
     @Test
@@ -147,8 +171,10 @@ class ReplacedMemberTest {
         addLearner(4);
         hosts.crash(1);
         hosts.pause();
-        cluster.loses = parcel -> parcel.to() == 1 && parcel.from() != 4;
+        cluster.loses = parcel -> parcel.from() == 1;
         restartOn(1, old);
+        hosts.pause();
+        cluster.loses = parcel -> parcel.from() == 1 && parcel.to() != 4;
         cluster.await(
                 () -> hosts.node(1, 1).running().recovery().votingRight().hasUnprovenEntries(),
                 "the proof");

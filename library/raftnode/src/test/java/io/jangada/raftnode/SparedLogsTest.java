@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Host 1 has founded group 1 alone, and has added hosts 2 and 3. While those are down, it loses its disk. Hosts 4 and 5 prove that through
@@ -68,6 +70,29 @@ class SparedLogsTest {
         hosts.write(1, 1, "later");
 
         hosts.awaitLines(4, 1, "wrong", "later");
+    }
+
+    /** Group 2 cannot be repaired, so host 4 keeps naming the lost run, and remembers its promises. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sparedGroupGrowsWhileTheOtherOneWaitsForItsRepair(boolean asVoter) throws IOException {
+        hosts.pause();
+        hosts.crash(5);
+        hosts.wipe(1);
+        startFounder();
+        hosts.cluster.loops.runFor(Cluster.LONG);
+
+        if (asVoter) {
+            addVoter(4);
+        } else {
+            hosts.start(4, Hosts.config(1, GroupStart.JOIN, 4));
+            hosts.done(hosts.node(1, 1).membership().addLearner(Hosts.member(4)));
+        }
+        hosts.pause();
+        restartFounder();
+
+        hosts.write(1, 1, "later");
+        hosts.awaitLines(4, 1, "later");
     }
 
     private void addVoter(long id) throws IOException {

@@ -95,7 +95,7 @@ public final class PeerRecovery {
             Bindings bindings, Supplier<BasicStatus> core) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
                 (level, event, id) -> group.level(level, event), losses, bindings,
-                witnesses::mayProveLoss,
+                witnesses::knowsMissingRun,
                 scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA

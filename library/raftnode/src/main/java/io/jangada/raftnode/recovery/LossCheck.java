@@ -3,6 +3,7 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
@@ -10,6 +11,8 @@ import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.VotingRight.State;
 import io.jangada.raftnode.state.Groups;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,8 +31,9 @@ import java.util.function.BiConsumer;
 public final class LossCheck {
     /** How long a peer may hear another process with this member's ID before this one stops. The other process may just have ended. */
     private static final long CONFLICT_NANOS = Duration.ofSeconds(6).toNanos();
-    /** How long the peers that this directory has met may prove its loss first, which keeps its logs from being marked as stray. */
-    private static final long STRANGER_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
+    /** How long a peer's claim may stay undecided before this member warns of it, and how often it repeats that. */
+    private static final long DISPUTE_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final Logger LOGGER = Loggers.named("RaftHost");
 
     private final MemberFile file;
     private final Groups<Recovery> groups;
@@ -42,8 +46,8 @@ public final class LossCheck {
     private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
     /** The groups that only wait for the voters beyond a majority. */
     private final Set<Long> waiting = new TreeSet<>();
-    /** By peer, when it first proved a loss as a stranger. */
-    private final Map<Long, Long> strangerSinceNanos = new HashMap<>();
+    /** By peer, since when its claim is undecided without a warning. */
+    private final Map<Long, Long> disputeSinceNanos = new HashMap<>();
 
     public LossCheck(MemberFile file, Groups<Recovery> groups, PromiseLedger ledger,
             Witnesses witnesses, LossScope scope, Clock clock) {
@@ -95,9 +99,12 @@ public final class LossCheck {
         if (verdict != Witnesses.Verdict.SECOND_PROCESS) {
             conflictSinceNanos.remove(peer);
         }
+        if (verdict != Witnesses.Verdict.UNDECIDED) {
+            disputeSinceNanos.remove(peer);
+        }
         switch (verdict) {
             case NO_LOSS -> passToGroups(peer, answer);
-            case UNDECIDED -> new TreeSet<>(answer.promises().keySet()).forEach(this::update);
+            case UNDECIDED -> warnIfDisputeLasts(peer);
             case SECOND_PROCESS -> failIfConflictLasts(peer, answer.known());
             case LOST_RUN -> recordLostRun(peer, answer.known());
             case SUCCESSOR -> {
@@ -113,6 +120,17 @@ public final class LossCheck {
             throw new IOException(("another process runs as member %x (run %s): peer %x hears it."
                     + " Two copies of one data directory must not run; stop one of them")
                     .formatted(file.saved().identity.memberId(), other.number(), peer));
+        }
+    }
+
+    private void warnIfDisputeLasts(long peer) {
+        if (hasLasted(disputeSinceNanos, peer, DISPUTE_NANOS)) {
+            disputeSinceNanos.remove(peer);
+            LOGGER.log(Level.WARNING,
+                    ("this member or its peer runs on the wrong data directory. Keep"
+                            + " all directories, and restart that one on its true directory. If that is lost,"
+                            + " restart it on a new, empty one member=%x peer=%x")
+                            .formatted(file.saved().identity.memberId(), peer));
         }
     }
 
@@ -161,6 +179,9 @@ public final class LossCheck {
 
     /* The current run stands for the lost part of the run before it. A group that does not know its members yet counts as a stored one. */
     private void recordOlderCopy(Recovery proof) {
+        if (scope.hasFoundLoss()) {
+            return; // That promise belongs to the known loss. A group that it has spared may have grown since.
+        }
         scope.coverAllGroups();
         Set<Long> decided = new HashSet<>();
         for (Recovery group : groups.stream().toList()) {
@@ -188,10 +209,9 @@ public final class LossCheck {
             isRecorded &= !scope.covers(group.id()) || recordLoss(group, peer, run);
         }
         StrayLogs strays = ledger.strays();
-        if (ledger.isStranger(peer) && strays.mayHaveBegunAgain(run) && !strays.areMarked()) {
-            if (hasLasted(strangerSinceNanos, peer, STRANGER_WAIT_NANOS)) {
-                strays.mark();
-            }
+        if (witnesses.isLoneStranger(peer) && strays.mayHaveBegunAgain(run)
+                && !strays.areMarked()) {
+            strays.mark(); // At once: a leader that never met this member may begin the repair.
         } else if (isRecorded && !file.isFull() && spared.mark()) {
             scope.record(run, started);
         }

@@ -215,13 +215,12 @@ public final class PromiseLedger {
 
     /** Whether {@code peer} may run on another directory than the one that this member knows. */
     boolean doubts(long peer) {
-        return !recorded(peer).equals(Run.NONE)
-                && !accepted.contains(peer);
+        return hasMet(peer) && !accepted.contains(peer);
     }
 
-    /** Whether this directory may never have met the one on which {@code peer} runs. */
-    boolean isStranger(long peer) {
-        return recorded(peer).equals(Run.NONE) || doubts(peer);
+    /** Whether this directory has recorded a run of {@code peer}. */
+    boolean hasMet(long peer) {
+        return !recorded(peer).equals(Run.NONE);
     }
 
     /** Whether {@code report} admits that its directory lacks the run that this member has recorded. */

@@ -12,14 +12,14 @@ import java.util.Set;
 /**
  * Keeps the proof of a host's first loss for the groups that it spares. An only voter continues after a loss that outsiders prove, because
  * nobody could repair it. But the lost disk may have had other members in that group, which are away. When one of them returns, the log
- * becomes {@linkplain StrayLogs stray}, however often the member has restarted, and whomever it has added since. Belongs to the node loop.
+ * becomes {@linkplain StrayLogs stray}, however often the member has restarted. Belongs to the node loop.
  */
 final class SparedLogs {
     private record Joiner(long peer, long group) {}
 
     private final StrayLogs strays;
     private final Witnesses witnesses;
-    /** The peers that had no entries of a spared group in this run. Their later entries come from this member's history. */
+    /** The peers that were members of a spared group in this run, or had no entries. Their entries may come from this member's history. */
     private final Set<Joiner> joiners = new HashSet<>();
 
     SparedLogs(StrayLogs strays, Witnesses witnesses) {
@@ -46,13 +46,15 @@ final class SparedLogs {
         return areMarked;
     }
 
+    /* A stored group may have grown since its snapshot. It then gets a loss, and its repair clears the mark. */
     private boolean isSpared(StoredGroup log) {
         long id = log.group();
         Recovery group = strays.groups().get(id);
         return strays.scope().covers(id) && !strays.file().has(id)
                 && strays.bindings().doubt(id) != Doubt.STRAY
                 && (group == null
-                        ? log.mark().confState().voters().size() == 1
+                        ? log.mark().confState().voters()
+                                .equals(List.of(strays.file().saved().identity.memberId()))
                         : group.votingRight().isAlone());
     }
 
@@ -62,9 +64,11 @@ final class SparedLogs {
         if (strays.bindings().doubt(id) != Doubt.SPARED || !witnesses.knewLostRun(peer)) {
             return;
         }
-        if (!Generations.isPastStart(log)) {
+        boolean hasCurrentMembers = group.votingRight().isAlone()
+                || group.status().servedTerm() != 0;
+        if (group.members().contains(peer) || !Generations.isPastStart(log)) {
             joiners.add(new Joiner(peer, id));
-        } else if (group.isOwn(log) && !joiners.contains(new Joiner(peer, id))
+        } else if (hasCurrentMembers && group.isOwn(log) && !joiners.contains(new Joiner(peer, id))
                 && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
             strays.mark(List.of(id), Doubt.STRAY);
             group.votingRight()

@@ -42,7 +42,7 @@ import java.util.function.Supplier;
  * </pre>
  *
  * <p><b>Enough peers</b> are a majority of the voters, including this member. The remaining voters then get 300 ms more, because one of them
- * may know of a loss. If a voter {@linkplain Witnesses#mayProveLoss is about to prove one}, this member always waits for its answer.
+ * may know of a loss. If a voter has named a run that the directory does not remember, this member always waits for its answer.
  *
  * <p>Belongs to the node loop; any thread may call the methods that only read.
  */
@@ -78,7 +78,7 @@ public final class VotingRight {
     private final Bindings bindings;
     private final Binding storedBinding;
     private final long startIndex;
-    private final LongPredicate mayProveLoss;
+    private final LongPredicate knowsMissingRun;
     private final LongPredicate isCoveredByLoss;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
     /** The peers that have confirmed a page in which this start of the group does not vote, and got no other report of it since. */
@@ -105,19 +105,19 @@ public final class VotingRight {
 
     /**
      * @param events learns when the state or the voters may have changed
-     * @param mayProveLoss see {@link Witnesses#mayProveLoss}
+     * @param knowsMissingRun whether a peer has named a run that the directory does not remember
      * @param isCoveredByLoss see {@link LossScope#covers}
      */
     public VotingRight(Start start, Supplier<AppliedMembership> membership,
             Consumer<GroupEvent> events, LogLevels levels, Losses losses, Bindings bindings,
-            LongPredicate mayProveLoss, LongPredicate isCoveredByLoss) {
+            LongPredicate knowsMissingRun, LongPredicate isCoveredByLoss) {
         this.start = start;
         this.group = start.config().group();
         this.membership = membership;
         this.events = events;
         this.levels = levels;
         this.losses = losses;
-        this.mayProveLoss = mayProveLoss;
+        this.knowsMissingRun = knowsMissingRun;
         this.isCoveredByLoss = isCoveredByLoss;
         this.bindings = bindings;
         token = start.token();
@@ -289,7 +289,7 @@ public final class VotingRight {
         List<Long> voters = voters();
         List<Long> silent = silent(voters);
         return silent.size() * 2 < voters.size()
-                && silent.stream().noneMatch(mayProveLoss::test);
+                && silent.stream().noneMatch(knowsMissingRun::test);
     }
 
     private List<Long> silent(List<Long> voters) {

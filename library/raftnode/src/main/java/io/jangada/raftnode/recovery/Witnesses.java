@@ -39,8 +39,6 @@ public final class Witnesses {
     private final Map<Long, Run> named = new ConcurrentHashMap<>();
     /** The peers that have recorded the current run. */
     private final Set<Long> acceptedBy = new HashSet<>();
-    /** The peers that have named an unknown run while this member doubted their own. */
-    private final Set<Long> disputing = new HashSet<>();
     /** The peers that have named a run of another directory. */
     private final Set<Long> knewLostRun = ConcurrentHashMap.newKeySet();
     /** By peer, the unknown run that it named while it had lost data itself. */
@@ -81,8 +79,7 @@ public final class Witnesses {
             return Verdict.NO_LOSS;
         }
         if (ledger.doubts(peer) && !hasLostAll()) {
-            disputing.add(peer);
-            return Verdict.UNDECIDED; // Each doubts the other. The other members settle that.
+            return Verdict.UNDECIDED; // Each doubts the other. A third member settles that.
         }
         if (mayHaveGoneBack(peer)) {
             if (ledger.of(peer).anyReport(report -> report.loss() != null)) {
@@ -132,13 +129,16 @@ public final class Witnesses {
         return file.saved().remembers(run) || run.equals(excused.get(peer));
     }
 
-    /**
-     * Whether {@code peer} has recorded a run that the directory does not remember, so that its answer is worth any wait. A peer that
-     * stays on a wrong directory never gives one that counts, and must not hold up a majority.
-     */
-    public boolean mayProveLoss(long peer) {
-        return !mayFollow(peer, namedBy(peer))
-                && !(disputing.contains(peer) && ledger.doubts(peer));
+    /** Whether this directory has never met {@code witness}, and no peer that it trusts names the same run. */
+    boolean isLoneStranger(long witness) {
+        return !ledger.hasMet(witness) && named.keySet().stream()
+                .filter(peer -> ledger.hasMet(peer) && !ledger.doubts(peer) && !isExcused(peer))
+                .noneMatch(peer -> namedBy(peer).equals(namedBy(witness)));
+    }
+
+    /** Whether {@code peer} has recorded a run of this member that the data directory does not remember. Any thread. */
+    public boolean knowsMissingRun(long peer) {
+        return !mayFollow(peer, namedBy(peer));
     }
 
     /** Whether {@code peer} has named a run of this member that ran on another directory. Any thread. */
