@@ -15,7 +15,7 @@ public interface GroupProblem {
     String NO_LEADER = "no-leader";
     /** This founder has no entries, and waits because at least half of the founders run another generation of the group. */
     String OUTNUMBERED = "outnumbered";
-    /** This member has lost data, and does not vote before its repair. */
+    /** This member has lost data, or a peer claims that. It does not vote meanwhile. */
     String LOST_DATA = "lost-data";
     /** This member refuses commands, because its disk or those of too many others are full. */
     String DISK_FULL = "disk-full";

@@ -70,6 +70,19 @@ class DeclareNewTest {
     }
 
     @Test
+    void founderConfirmsOnlyADurableDeclaration() throws IOException {
+        replaceDisks();
+        start(config(1, NEW, 2), 2);
+        Declaration plan = plan(2);
+        hosts.cluster.stalls.stallLog(2);
+
+        assertThatThrownBy(() -> declare(2, plan)).hasMessageContaining("have not confirmed");
+
+        hosts.cluster.stalls.resumeLog(2);
+        hosts.write(2, 1, "once it is stored");
+    }
+
+    @Test
     void onlyFounderVotes() throws IOException {
         replaceDisks();
         start(config(1, NEW, 2), 2);

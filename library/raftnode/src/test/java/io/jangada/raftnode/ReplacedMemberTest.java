@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.recovery.MemberRecord;
@@ -133,7 +134,7 @@ class ReplacedMemberTest {
             restartOn(1, requireNonNull(volumes.get(1L)));
             start(2);
             start(3);
-            cluster.loops.runFor(Duration.ofMinutes(1));
+            cluster.loops.runFor(Duration.ofSeconds(45));
 
             assertThat(volumes.keySet()).noneMatch(id -> hosts.node(id, 1).status().votes());
             assertThat(log.beginningWith("this member or its peer runs on the wrong")).hasSize(4);
@@ -142,6 +143,27 @@ class ReplacedMemberTest {
         restartOn(3, isLastVolumeLost ? new MemoryDisk() : requireNonNull(volumes.get(3L)));
         hosts.awaitVote(3, 1);
         hosts.awaitLines(3, 1, "first");
+    }
+
+    @Test
+    void memberNamesTheStoppedPeerThatItWaitsFor() throws IOException {
+        List.of(2L, 3L).forEach(hosts::crash);
+        MemoryDisk volume = restartOn(1, new MemoryDisk());
+        restartOn(3, new MemoryDisk());
+        hosts.pause();
+        restartOn(1, volume);
+        cluster.loops.runFor(Duration.ofSeconds(10));
+        hosts.crash(3);
+        start(2);
+
+        cluster.loops.runFor(Duration.ofSeconds(30));
+
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        assertThat(hosts.node(1, 1).details().problems().getLast().explanation())
+                .contains("peer 3", "restart this host");
+        restartOn(1, cluster.disk(1));
+        hosts.write(1, 1, "second");
+        hosts.awaitLines(1, 1, "first", "second");
     }
 
     /** Member 4 has never met member 1, so it accepts the stray directory, and begins the repair as soon as it hears of the loss. */
@@ -344,12 +366,19 @@ class ReplacedMemberTest {
         assertThat(hosts.node(3, 1).running().recovery().votingRight().isLeftBehind()).isTrue();
     }
 
-    @Test
-    void logWithoutItsMemberRecordIsRepaired() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void logWithoutItsMemberRecordIsRepaired(boolean meetsNewMember) throws IOException {
         hosts.crash(1);
+        if (meetsNewMember) {
+            addLearner(4);
+        }
         cluster.disk(1).delete(Path.of("/member/wal", MemberRecord.FILE));
-
+        cluster.loses = parcel -> parcel.to() == 1 && parcel.from() != 4;
         start(1);
+        hosts.pause();
+
+        cluster.loses = parcel -> false;
 
         hosts.awaitVote(1, 1);
         assertThat(bindingOf(1).logId()).isPositive();
@@ -399,6 +428,16 @@ class ReplacedMemberTest {
         assertThat(bindingOf(1).logId() == 0).isEqualTo(hasOlderMember);
         hosts.crash(3);
         hosts.write(2, 1, "with its acknowledgement");
+    }
+
+    @Test
+    void lossOfADestroyedGroupSurvivesACrashRightAfterItsJoin() throws IOException {
+        hosts.destroy(1, 1);
+        hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
+
+        restartOn(1, cluster.disk(1).afterCrash());
+
+        assertThat(GroupInternals.of(hosts.node(1, 1)).hasLostData()).isTrue();
     }
 
     @Test

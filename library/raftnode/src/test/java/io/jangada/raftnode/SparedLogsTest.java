@@ -93,6 +93,10 @@ class SparedLogsTest {
 
         hosts.write(1, 1, "later");
         hosts.awaitLines(4, 1, "later");
+        hosts.done(hosts.node(1, 1).membership().remove(4));
+        hosts.pause();
+        restartFounder();
+        hosts.write(1, 1, "beside its former member");
     }
 
     private void addVoter(long id) throws IOException {

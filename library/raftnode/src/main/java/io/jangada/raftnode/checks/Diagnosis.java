@@ -140,6 +140,8 @@ public final class Diagnosis implements GroupPart {
                                     + " a leader to repair it. "
                                     + LossScope.adviceIfNew(group.id())));
         }
+        recovery.votingRight().dispute()
+                .ifPresent(why -> problems.add(new Problem(GroupProblem.LOST_DATA, why)));
         if (status.isOwnDiskFull() || status.refusal().isPresent()) {
             problems.add(new Problem(GroupProblem.DISK_FULL,
                     status.isOwnDiskFull()

@@ -78,13 +78,14 @@ record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
                 || (stored.hardState().isEmpty() && (logIsLost || host.memberFile.has(group)));
         if (wasGivenUp) {
             host.memberFile.add(group);
+            host.memberFile.flush();
         } else if (stored.lastIndex() == 0) {
             host.lossScope.begin(group);
         }
         boolean foundsAlone = config.start() == GroupStart.NEW && OnlyVoter.isByConfig(config);
         if (isGone && host.memberFile.has(group) && foundsAlone
                 && !host.storedMembers.hadOthers(group) && !data.remains().isDropped(stored)) {
-            data.walLoop().executeAndWait(() -> {}); // Waits until the record of the loss is durable.
+            host.memberFile.flush();
             throw new IOException("member " + Long.toHexString(host.settings.memberId())
                     + " has run before, but its log is gone, and group " + group
                     + " has no other member to repair it. If it runs on other hosts, start it with"

@@ -161,7 +161,15 @@ public record NewGroups(OpenHost host) {
                 node.recovery().votingRight().declaredNew();
             }
             return ACCEPTED;
-        }, host.nodeLoop);
+        }, host.nodeLoop).thenCompose(this::onceDurable);
+    }
+
+    /* A crash must not bring the loss back after the operator has seen a success. */
+    private CompletableFuture<Bytes> onceDurable(Bytes answer) {
+        CompletableFuture<Bytes> durable = new CompletableFuture<>();
+        host.memberFile.afterSave(() -> durable.complete(answer));
+        host.nodeLoop.schedule(() -> durable.complete(Bytes.EMPTY), ANSWER_WITHIN.toNanos());
+        return durable;
     }
 
     private boolean waits(RunningNode<?> node, EntryId first) {

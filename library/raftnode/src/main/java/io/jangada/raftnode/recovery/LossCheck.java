@@ -68,6 +68,8 @@ public final class LossCheck {
     /** Lets 100 ms pass. */
     public void tick() {
         List.copyOf(waiting).forEach(group -> check(group, 1));
+        disputeSinceNanos.keySet().removeIf(peer -> !witnesses.knowsMissingRun(peer));
+        List.copyOf(disputeSinceNanos.keySet()).forEach(this::warnIfDisputeLasts);
     }
 
     private void check(long id, int ticks) {
@@ -104,7 +106,7 @@ public final class LossCheck {
         }
         switch (verdict) {
             case NO_LOSS -> passToGroups(peer, answer);
-            case UNDECIDED -> warnIfDisputeLasts(peer);
+            case UNDECIDED -> disputeSinceNanos.putIfAbsent(peer, clock.nanos());
             case SECOND_PROCESS -> failIfConflictLasts(peer, answer.known());
             case LOST_RUN -> recordLostRun(peer, answer.known());
             case SUCCESSOR -> {
@@ -123,14 +125,22 @@ public final class LossCheck {
         }
     }
 
+    /* The warning repeats while the peer answers, or a group waits for it. */
     private void warnIfDisputeLasts(long peer) {
-        if (hasLasted(disputeSinceNanos, peer, DISPUTE_NANOS)) {
-            disputeSinceNanos.remove(peer);
-            LOGGER.log(Level.WARNING,
-                    ("this member or its peer runs on the wrong data directory. Keep"
-                            + " all directories, and restart that one on its true directory. If that is lost,"
-                            + " restart it on a new, empty one member=%x peer=%x")
-                            .formatted(file.saved().identity.memberId(), peer));
+        if (!hasLasted(disputeSinceNanos, peer, DISPUTE_NANOS)) {
+            return;
+        }
+        String dispute = ("this member or its peer runs on the wrong data directory: peer %x knows a"
+                + " run that member %x lacks. Keep all directories. Restart the wrong one on its true"
+                + " directory, or on a new one if that is lost. If the peer was the wrong one and stays"
+                + " down, restart this host").formatted(peer, file.saved().identity.memberId());
+        LOGGER.log(Level.WARNING, dispute);
+        disputeSinceNanos.remove(peer);
+        for (Recovery group : groups.stream().toList()) {
+            if (group.votingRight().state() == State.ASKING && group.members().contains(peer)) {
+                group.votingRight().disputed(dispute);
+                disputeSinceNanos.put(peer, clock.nanos());
+            }
         }
     }
 

@@ -103,6 +103,16 @@ public final class MemberFile implements Losses {
         walLoop.execute(this::applyChanges);
     }
 
+    /** Runs {@code then} on the node loop once all earlier changes are durable. */
+    public void afterSave(Runnable then) {
+        update(record -> {}, then);
+    }
+
+    /** Writes the waiting changes, ahead of the caller's next write to the log. Blocks; not for the loops. */
+    public void flush() {
+        walLoop.executeAndWait(this::applyChanges);
+    }
+
     private void applyChanges() {
         if (changes.isEmpty()) {
             return;

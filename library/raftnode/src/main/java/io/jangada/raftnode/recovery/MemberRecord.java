@@ -107,6 +107,11 @@ public final class MemberRecord {
         return new MemberRecord(content).peers.containsKey(peer);
     }
 
+    /** Like {@link #hasRunOf}, for a loss in {@code group}. */
+    public static boolean hasLossIn(long group, Bytes content) {
+        return new MemberRecord(content).losses.containsKey(group);
+    }
+
     /** The current run. */
     public Run run() {
         return new Run(runNumber, nonces.getLast());

@@ -176,8 +176,8 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
             group.rivalHeard();
             RIVALS_LOGGER.log(group.level(Level.ERROR, "there are two groups of one number"),
                     "there are two groups of this number, and each acknowledges"
-                            + " writes: member {1} leads one alone, and member {2} leads members that have"
-                            + " begun it anew. Choose one side, and export the group on the other: it has the"
+                            + " writes: member {1} leads one alone, and member {2} leads other"
+                            + " members. Choose one side, and export the group on the other: it has the"
                             + " only copy of its writes. Then destroy this group there, start it with"
                             + " GroupStart.JOIN and an empty state, and let the leader add those members"
                             + " group={0,number,#}",

@@ -5,27 +5,14 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.BindingsFile.Doubt;
 import io.jangada.wal.StoredGroup;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Keeps the proof of a host's first loss for the groups that it spares. An only voter continues after a loss that outsiders prove, because
  * nobody could repair it. But the lost disk may have had other members in that group, which are away. When one of them returns, the log
  * becomes {@linkplain StrayLogs stray}, however often the member has restarted. Belongs to the node loop.
  */
-final class SparedLogs {
-    private record Joiner(long peer, long group) {}
-
-    private final StrayLogs strays;
-    private final Witnesses witnesses;
-    /** The peers that were members of a spared group in this run, or had no entries. Their entries may come from this member's history. */
-    private final Set<Joiner> joiners = new HashSet<>();
-
-    SparedLogs(StrayLogs strays, Witnesses witnesses) {
-        this.strays = strays;
-        this.witnesses = witnesses;
-    }
+record SparedLogs(StrayLogs strays, Witnesses witnesses) {
 
     /**
      * Marks the logs that the loss which is being recorded spares. A later loss marks none: its witness may be a former member that knows
@@ -66,9 +53,8 @@ final class SparedLogs {
         }
         boolean hasCurrentMembers = group.votingRight().isAlone()
                 || group.status().servedTerm() != 0;
-        if (group.members().contains(peer) || !Generations.isPastStart(log)) {
-            joiners.add(new Joiner(peer, id));
-        } else if (hasCurrentMembers && group.isOwn(log) && !joiners.contains(new Joiner(peer, id))
+        boolean mayHaveJoined = group.members().contains(peer) || group.bindings().has(peer);
+        if (hasCurrentMembers && !mayHaveJoined && Generations.isPastStart(log) && group.isOwn(log)
                 && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
             strays.mark(List.of(id), Doubt.STRAY);
             group.votingRight()

@@ -16,6 +16,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Marks the logs that may stem from another history, so that no repair continues them (docs/spec/StrayLogs.tla).
@@ -39,13 +40,19 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
 
     /**
      * Whether the run {@code lost}, which a stranger names, shows that this directory may have begun another history. A directory that
-     * was repaired before, or is a copy of the lost one, has its entries from the true group. So does one that has met no peer: it has only
+     * was repaired before, or is a copy of the lost one, has its entries from the true group. So does one that has met no voter: it has only
      * lost its record, and kept a log or a snapshot.
      */
     boolean mayHaveBegunAgain(Run lost) {
         MemberRecord record = file.saved();
-        return !record.peers.isEmpty()
-                && record.lostRuns.isEmpty() && !lost.sharesDirectory(record.run());
+        return record.lostRuns.isEmpty() && !lost.sharesDirectory(record.run())
+                && stored.get().stream().flatMap(this::voters).anyMatch(record.peers::containsKey);
+    }
+
+    private Stream<Long> voters(StoredGroup log) {
+        Recovery group = groups.get(log.group());
+        return Stream.concat(log.mark().confState().voters().stream(),
+                group == null ? Stream.empty() : group.status().electorate().voters().stream());
     }
 
     /** Whether each log with a loss and with entries has its mark on the disk. */

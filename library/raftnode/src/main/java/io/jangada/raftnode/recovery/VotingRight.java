@@ -18,12 +18,14 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this member may vote in a group. Raft is safe only if a voter remembers its votes and the entries that it acknowledged
@@ -102,6 +104,8 @@ public final class VotingRight {
     private volatile boolean wasAlone;
     /** Whether the log may have had entries when the loss began. Written by the node loop, read by any thread. */
     private volatile boolean hadEntries;
+    /** See {@link #dispute}. Written by the node loop, read by any thread. */
+    private volatile @Nullable String dispute;
 
     /**
      * @param events learns when the state or the voters may have changed
@@ -153,6 +157,15 @@ public final class VotingRight {
 
     public boolean votes() {
         return state == State.VOTING;
+    }
+
+    /** Explains why this member still asks, if a peer's claim of a loss has long been undecided. */
+    public Optional<String> dispute() {
+        return state == State.ASKING ? Optional.ofNullable(dispute) : Optional.empty();
+    }
+
+    void disputed(String explanation) {
+        dispute = explanation;
     }
 
     /** Whether this member joins without a loss, and knows no other member yet. */

@@ -43,6 +43,11 @@ public final class Bindings {
         return table.byMember().getOrDefault(member, Binding.NONE);
     }
 
+    /** Whether {@code member} has a binding. A spared log gives one to each member that it adds or removes, which lets any log count. */
+    public boolean has(long member) {
+        return table.byMember().containsKey(member);
+    }
+
     /** The ID of the log on this disk; 0 if no repair has bound it. */
     public long ownLogId() {
         return table.own().index();
@@ -73,6 +78,9 @@ public final class Bindings {
         for (ConfChangeSingle one : plain.changes()) {
             learn(one.nodeId(),
                     RepairEntries.apply(of(one.nodeId()), id, one.type(), plain.context()));
+            if (file.doubt(group) == BindingsFile.Doubt.SPARED && !has(one.nodeId())) {
+                learn(one.nodeId(), new Binding(id, 0, 0, false));
+            }
         }
     }
 

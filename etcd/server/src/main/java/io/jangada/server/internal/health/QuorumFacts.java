@@ -106,7 +106,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                     "Stop no other member until it votes. The leader makes it a voter by itself."));
             case ASKS -> Optional.of(Finding.warning(Check.VOTE,
                     name + " does not vote until a majority has confirmed that it has lost no data",
-                    "Start the other members. If they run, check each member's volume, and keep all directories."));
+                    "Start the other members. If a majority runs, look for a wrong data directory in its log, and keep all directories."));
             case LOST_DATA -> Optional.of(Finding.warning(Check.VOTE,
                     name + " has lost data and does not vote until it has caught up",
                     "The leader repairs it. Keep the other members running, and keep their directories."));
