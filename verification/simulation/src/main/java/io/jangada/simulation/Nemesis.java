@@ -359,14 +359,16 @@ final class Nemesis {
     }
 
     /**
-     * Copies the disk as soon as the leader has made the member a learner. The copy then records
-     * that the member has lost data.
+     * Copies the disk while it records its loss, at best once the leader has made the member a learner. The record ends as soon as the
+     * member applies that demotion.
      */
     private void copyUnderRepair(Seat seat, int looks) {
         if (looks > 0 && seat.isRecovering()) {
-            if (seat.process().isPresent() && isLearner(seat)) {
+            boolean isCopied = seat.process().isPresent() && Witnesses.isLossStored(seat);
+            if (isCopied) {
                 seat.copyOfALoss();
-            } else {
+            }
+            if (!isCopied || !isLearner(seat)) {
                 world.later(LOOK, () -> copyUnderRepair(seat, looks - 1));
             }
         }

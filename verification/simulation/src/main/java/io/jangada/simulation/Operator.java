@@ -142,10 +142,19 @@ final class Operator {
         int count = cluster.groups().size();
         if (count == GROUPS_MAX || (count > FIXED_COUNT + 1 && chance.once(2))) {
             OperatedGroup old = anyGroup();
-            cluster.add(new OperatedGroup(old.number, old.generation + 1, founders, priorities));
+            if (founders.stream().noneMatch(id -> keepsJoining(cluster.host(id), old))) {
+                cluster.add(
+                        new OperatedGroup(old.number, old.generation + 1, founders, priorities));
+            }
         } else {
             cluster.add(new OperatedGroup(count + 1L, 0, founders, priorities));
         }
+    }
+
+    /* That member would join the next generation, and the operator would later destroy it as one of the old group. */
+    private static boolean keepsJoining(OperatedHost host, OperatedGroup group) {
+        return host.state() != OperatedHost.State.SOUND
+                && host.node(group).filter(node -> node.status().applied() == 0).isPresent();
     }
 
     private void changeMembers() throws IOException {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.internal.GroupInternals;
@@ -8,6 +9,7 @@ import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SlotFile;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Finds out whether a member's peers would notice that it has lost its disk. A voter that has never heard of the member would not, and the
@@ -20,7 +22,8 @@ final class Witnesses {
     static boolean allKnow(World world, List<Long> voters, long member) {
         return world.present().stream()
                 .filter(seat -> seat.id() != member && voters.contains(seat.id()))
-                .allMatch(seat -> knows(seat, member));
+                .allMatch(
+                        seat -> recordShows(seat, stored -> MemberRecord.hasRunOf(member, stored)));
     }
 
     /**
@@ -35,12 +38,16 @@ final class Witnesses {
                         .allMatch(GroupInternals.of(node)::hasAnswerOf);
     }
 
-    private static boolean knows(Seat witness, long member) {
-        try (SlotFile file = SlotFile.open(witness.disk().afterCrash(),
+    /** Whether the disk of {@code seat} itself tells of a loss, so that it needs no witness. */
+    static boolean isLossStored(Seat seat) {
+        return recordShows(seat, stored -> MemberRecord.hasLossIn(SimulatedMember.GROUP, stored));
+    }
+
+    private static boolean recordShows(Seat seat, Predicate<Bytes> fact) {
+        try (SlotFile file = SlotFile.open(seat.disk().afterCrash(),
                 SimulatedMember.LOG.resolve(MemberRecord.FILE), MemberRecord.VERSION,
                 MemberRecord.SLOT_BYTES)) {
-            return file.content().filter(stored -> MemberRecord.hasRunOf(member, stored))
-                    .isPresent();
+            return file.content().filter(fact).isPresent();
         } catch (IOException unreadable) {
             return false;
         }
