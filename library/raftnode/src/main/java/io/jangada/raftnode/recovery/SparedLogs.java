@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * Keeps the proof of a host's first loss for the groups that it spares. An only voter continues after a loss that outsiders prove, because
- * nobody could repair it. But the lost disk may have had other members in that group, which are away. When one of them returns, the log
- * becomes {@linkplain StrayLogs stray}, however often the member has restarted. Belongs to the node loop.
+ * nobody could repair it. But the lost disk may have had other members in that group, which are away. When one returns that this log
+ * does not name, the log becomes {@linkplain StrayLogs stray}, however often the member has restarted. Belongs to the node loop.
  */
 record SparedLogs(StrayLogs strays, Witnesses witnesses) {
 
