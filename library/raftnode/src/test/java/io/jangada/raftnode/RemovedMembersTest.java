@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
+import io.jangada.raft.DropReason;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.RepairEntries;
 import io.jangada.wal.disk.MemoryDisk;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,6 +118,22 @@ class RemovedMembersTest {
         assertThat(heardOfShared).as("a group of which it is a member").isEmpty();
         assertThat(cluster.result(shared.propose(Journal.line("line"))))
                 .isInstanceOf(ProposalResult.Applied.class);
+    }
+
+    @Test
+    void removedMemberForwardsNeitherCommandsNorChanges() throws Exception {
+        Hosts hosts = new Hosts(3);
+        hosts.begin(1, 1, 2, 3);
+        hosts.done(hosts.lead(1, 1).membership().remove(3));
+        hosts.pause();
+        RaftNode<Integer> removed = hosts.node(3, 1);
+
+        assertThat(hosts.cluster.result(removed.propose(Journal.line("late"))))
+                .isEqualTo(new ProposalResult.Refused<>(DropReason.NOT_A_MEMBER, true, 1));
+        assertThat(hosts.cluster.result(removed.changeMembership(RepairEntries.promotion(3))))
+                .isEqualTo(new MembershipResult.Refused(DropReason.NOT_A_MEMBER, 1));
+        hosts.write(1, 1, "only");
+        hosts.awaitLines(2, 1, "only");
     }
 
     @Test

@@ -134,6 +134,11 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
 
     /** Proposes {@code change}, and completes {@code result}. */
     public void propose(ConfChange change, CompletableFuture<MembershipResult> result) {
+        if (group.status().isRemoved()) {
+            result.complete(
+                    new MembershipResult.Refused(DropReason.NOT_A_MEMBER, group.status().leader()));
+            return;
+        }
         propose(change, 0, result);
     }
 
@@ -158,6 +163,9 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
     private Optional<DropReason> refusal(int version, long term) {
         if (term != 0 && (!group.leads() || group.status().term() != term)) {
             return Optional.of(DropReason.LEADER_CHANGED);
+        }
+        if (group.status().isRemoved()) { // Its last leader would still take the command, and never tell the result.
+            return Optional.of(DropReason.NOT_A_MEMBER);
         }
         return version > agreement.version() && version > lowestVersion()
                 ? Optional.of(DropReason.OLDER_VERSION)
