@@ -134,6 +134,9 @@ class RemovedMembersTest {
                 .isEqualTo(new MembershipResult.Refused(DropReason.NOT_A_MEMBER, 1));
         hosts.write(1, 1, "only");
         hosts.awaitLines(2, 1, "only");
+
+        hosts.done(hosts.node(1, 1).membership().addVoter(Hosts.member(3), Cluster.LONG));
+        hosts.write(3, 1, "after its return");
     }
 
     @Test

@@ -134,7 +134,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
 
     /** Proposes {@code change}, and completes {@code result}. */
     public void propose(ConfChange change, CompletableFuture<MembershipResult> result) {
-        if (group.status().isRemoved()) {
+        if (group.isRemovalConfirmed()) {
             result.complete(
                     new MembershipResult.Refused(DropReason.NOT_A_MEMBER, group.status().leader()));
             return;
@@ -164,7 +164,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
         if (term != 0 && (!group.leads() || group.status().term() != term)) {
             return Optional.of(DropReason.LEADER_CHANGED);
         }
-        if (group.status().isRemoved()) { // Its last leader would still take the command, and never tell the result.
+        if (group.isRemovalConfirmed()) { // Its last leader would still take the command, and never tell the result.
             return Optional.of(DropReason.NOT_A_MEMBER);
         }
         return version > agreement.version() && version > lowestVersion()

@@ -60,6 +60,8 @@ public final class Group {
     private AppliedMembership membership;
     private Map<Long, Integer> priorities = Map.of();
     private boolean isRemoved;
+    /** Written by the node loop, read by any thread. */
+    private volatile boolean isRemovalConfirmed;
     private boolean votes;
     private boolean isLogFull;
     private boolean isStateFull;
@@ -177,6 +179,7 @@ public final class Group {
         boolean wasVoter = membership.confState().voters().contains(memberId);
         membership = AppliedMembership.of(index, next);
         isRemoved = membership.lacks(memberId);
+        isRemovalConfirmed &= isRemoved;
         publish(new GroupEffect.Rebalance());
         return isRemoved || (votes && wasVoter && !next.voters().contains(memberId));
     }
@@ -191,12 +194,19 @@ public final class Group {
 
     /** Lets only this member's own log say whether it was removed. */
     public void dropRemovalReport() {
+        isRemovalConfirmed = false;
         isRemoved = membership.lacks(memberId);
         publish();
     }
 
+    /** Whether a peer has confirmed the removal. The log alone may show an old one, after which this member has returned. Any thread. */
+    public boolean isRemovalConfirmed() {
+        return isRemovalConfirmed;
+    }
+
     public void removedBy(long peer) {
         isRemoved = true;
+        isRemovalConfirmed = true;
         publish(new GroupEffect.Notify(one -> one.removedBy(peer)));
     }
 
