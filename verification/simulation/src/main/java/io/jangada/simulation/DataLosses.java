@@ -57,8 +57,7 @@ final class DataLosses {
     /** Checks that {@code member} has caught up if its status says that it may vote. That ends its loss, as does applying its demotion. */
     void look(long member, RaftStatus status) {
         Long loss = losses.get(member);
-        if (loss == null || (!status.votes()
-                && status.applied() < demotions.getOrDefault(member, Long.MAX_VALUE))) {
+        if (loss == null || (!status.votes() && !hasReachedDemotion(member, status))) {
             return;
         }
         if (status.applied() < loss) {
@@ -67,6 +66,13 @@ final class DataLosses {
                             + " applied, and lost something when " + loss + " was");
         }
         losses.remove(member);
+    }
+
+    /* The core gets a change first. A slow apply loop counts it as applied only later. */
+    private boolean hasReachedDemotion(long member, RaftStatus status) {
+        long demotion = demotions.getOrDefault(member, Long.MAX_VALUE);
+        return status.applied() >= demotion
+                || (status.applied() == demotion - 1 && !isVoter(status.confState(), member));
     }
 
     /**
