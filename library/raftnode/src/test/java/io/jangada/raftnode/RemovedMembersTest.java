@@ -140,6 +140,25 @@ class RemovedMembersTest {
     }
 
     @Test
+    void memberThatReplaysItsOldRemovalRefusesNoCommand() throws Exception {
+        Hosts hosts = new Hosts(3);
+        hosts.begin(1, 1, 2, 3);
+        hosts.done(hosts.lead(1, 1).membership().remove(3));
+        hosts.pause();
+        hosts.done(hosts.node(1, 1).membership().addLearner(Hosts.member(3)));
+        hosts.pause();
+        hosts.crash(3);
+        hosts.open(3);
+        hosts.startStored(3);
+        RaftNode<Integer> returned = hosts.node(3, 1);
+        hosts.cluster.await(() -> returned.running().group().status().membership().lacks(3),
+                "the old removal");
+
+        assertThat(hosts.cluster.result(returned.propose(Journal.line("early"))))
+                .isInstanceOf(ProposalResult.Applied.class);
+    }
+
+    @Test
     void finalRemovalIsToldByOneRefusal() throws Exception {
         Hosts hosts = new Hosts(3);
         hosts.begin(1, 1, 2, 3);

@@ -469,6 +469,23 @@ class ReplacedMemberTest {
         assertThat(hosts.node(2, 1).status().confState().voters()).contains(1L);
     }
 
+    /** The server promotes each learner that its store lists as a voter, so its call overlaps the repair. */
+    @Test
+    void callThatARepairOvertakesPromotesNothing() throws IOException {
+        restartOn(1, new MemoryDisk());
+        RaftNode<Integer> leader = hosts.node(2, 1);
+        cluster.await(() -> leader.status().confState().learners().contains(1L), "a learner");
+        cluster.await(() -> hosts.node(1, 1).running().recovery().votingRight().votes(),
+                "the end of the loss");
+        cluster.stalls.forcesTake(3, Duration.ofMillis(10));
+
+        hosts.done(leader.membership().promote(1));
+
+        assertThat(leader.status().confState().voters()).contains(1L);
+        assertThat(leader.running().group().status().membership().index())
+                .isEqualTo(bindingOf(1).at().index());
+    }
+
     @Test
     void repairedMemberTakesItsMembersFromTheLeader() throws IOException {
         hosts.wipe(1);

@@ -208,18 +208,22 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
                 && !member.addresses().equals(peers.addresses(member.id()).current());
     }
 
+    /** A repair may have promoted the member while this call waited. */
     private MembershipStep promotion(long id, List<Member> addresses) {
-        return joint(together(known(id), calls.quorumKept(voters -> voters.with(id))),
-                List.of(single(ConfChangeType.ADD_NODE, id)), addresses);
+        ConfChange promotion = joint(List.of(single(ConfChangeType.ADD_NODE, id)), addresses);
+        return calls.propose(together(known(id), calls.quorumKept(voters -> voters.with(id))),
+                view -> Optional.of(promotion)
+                        .filter(ignored -> !view.config().incoming().contains(id)));
     }
 
     private MembershipStep swap(long from, Member to) {
-        return joint(
+        ConfChange swap = joint(List.of(single(ConfChangeType.ADD_LEARNER_NODE, from),
+                single(ConfChangeType.ADD_NODE, to.id())),
+                List.of(to));
+        return calls.propose(
                 together(known(from), known(to.id()),
                         unlessHandedOver(from, quorumAfterSwap(from, to))),
-                List.of(single(ConfChangeType.ADD_LEARNER_NODE, from),
-                        single(ConfChangeType.ADD_NODE, to.id())),
-                List.of(to));
+                view -> Optional.of(swap));
     }
 
     private MembershipStep quorumAfterSwap(long from, Member to) {
@@ -262,11 +266,9 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
                 MemberAddresses.encode(List.of(member), attachment));
     }
 
-    private MembershipStep joint(MembershipStep guard, List<ConfChangeSingle> steps,
-            List<Member> addresses) {
-        ConfChange change = new ConfChange.V2(ConfChangeTransition.JOINT_IMPLICIT, steps,
+    private static ConfChange joint(List<ConfChangeSingle> steps, List<Member> addresses) {
+        return new ConfChange.V2(ConfChangeTransition.JOINT_IMPLICIT, steps,
                 MemberAddresses.encode(addresses));
-        return calls.propose(guard, view -> Optional.of(change));
     }
 
     private static ConfChange simple(ConfChangeSingle step, List<Member> addresses) {
