@@ -35,7 +35,7 @@ public final class RecoveryPlan {
         return plan.keeps(applied);
     }
 
-    /** The members that have not answered, or do not run the group. */
+    /** The other members that have not answered, do not run the group, or have lost data. */
     public Set<Long> missing() {
         return plan.missing();
     }

@@ -13,6 +13,7 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.wire.internal.FieldReader;
@@ -85,8 +86,12 @@ public final class RecoveryPlanner {
         }
     }
 
-    /** The last entries of the peers that have answered, and the recoveries that this host knew when it asked. */
-    private record Survey(Map<Long, EntryId> ends, Lineage known) {}
+    /**
+     * The last entries of the peers that have answered, and the recoveries that this host knew when it asked.
+     *
+     * @param withLoss the members that have lost data, this one included
+     */
+    private record Survey(Map<Long, EntryId> ends, Set<Long> withLoss, Lineage known) {}
 
     private final RunningNode<?> node;
     private final OpenHost host;
@@ -105,7 +110,12 @@ public final class RecoveryPlanner {
         return node.group().isStopped() && (!node.isFenced() || status.isRemoved())
                 ? Bytes.EMPTY
                 : new FieldWriter().entryId(node.status().last())
-                        .flag(status.isRemoved() && !status.membership().lacks(survivor)).toBytes();
+                        .flag(status.isRemoved() && !status.membership().lacks(survivor))
+                        .flag(hasLoss(node)).toBytes();
+    }
+
+    private static boolean hasLoss(RunningNode<?> node) {
+        return node.recovery.votingRight().state() == VotingRight.State.LOST_DATA;
     }
 
     /** @param ended completes when the group has stopped, and its loops drop all tasks */
@@ -147,6 +157,7 @@ public final class RecoveryPlanner {
 
     private Survey survey(Map<Long, CompletableFuture<AskResult>> answers, Lineage known) {
         Map<Long, EntryId> ends = new TreeMap<>();
+        Set<Long> withLoss = new TreeSet<>(hasLoss(node) ? Set.of(group.memberId()) : Set.of());
         answers.forEach((peer, answer) -> {
             if (answer.join() instanceof AskResult.Answered(Bytes body)
                     && body.size() >= 2 * Long.BYTES) {
@@ -157,9 +168,15 @@ public final class RecoveryPlanner {
                 if (counts(end, hasLeft, known)) {
                     ends.put(peer, end);
                 }
+                // A peer of 0.5.0 or earlier names its loss only in its reports.
+                if (in.hasMore()
+                        ? in.flag()
+                        : host.ledger.lastReport(peer, group.id()).loss() != null) {
+                    withLoss.add(peer);
+                }
             }
         });
-        return new Survey(ends, known);
+        return new Survey(ends, withLoss, known);
     }
 
     /* A member of another generation is no survivor if it is fenced, or waits there without entries while this one is valid. */
@@ -232,16 +249,26 @@ public final class RecoveryPlanner {
         return result.isDone();
     }
 
-    /* Among equal logs the lowest ID wins. So survivors that reach each other get one plan, even if the operator asks them all. */
+    /* Among equal logs, one without a loss wins, and then the lowest ID. So survivors that reach each other get one plan, even if the operator asks them all. */
     private boolean maybeNameBetter(RaftStatus own, Survey survey) {
         Map<Long, EntryId> ends = new TreeMap<>(survey.ends());
         ends.put(own.memberId(), own.last());
         long best = Collections
                 .max(ends.entrySet(),
                         Map.Entry.<Long, EntryId>comparingByValue()
+                                .thenComparing(end -> !survey.withLoss().contains(end.getKey()))
                                 .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())))
                 .getKey();
-        if (best != own.memberId()) {
+        List<String> intact = ends.keySet().stream()
+                .filter(id -> !survey.withLoss().contains(id)
+                        && Generations.isPastStart(ends.get(id)))
+                .map(Long::toHexString).toList();
+        if (survey.withLoss().contains(best) && !intact.isEmpty()) {
+            refuse(("member %x has the latest log, but it has lost data, so that log may be a second history."
+                    + " The members %s report no loss. If a member has started without its volume, mount that, and"
+                    + " restart the member. Otherwise stop the group on the side that you give up, and plan again")
+                    .formatted(best, intact));
+        } else if (best != own.memberId()) {
             String better = "member " + Long.toHexString(best) + ", whose log ends at "
                     + ends.get(best) + "; this one ends at " + own.last();
             refuse(group.members().contains(best)
@@ -258,7 +285,7 @@ public final class RecoveryPlanner {
         NavigableSet<Long> missing = new TreeSet<>(members);
         int rank = missing.headSet(own.memberId()).size();
         missing.remove(own.memberId());
-        missing.removeAll(survey.ends().keySet());
+        missing.removeIf(id -> survey.ends().containsKey(id) && !survey.withLoss().contains(id));
         int before = Math.max(Generations.reachedBy(own.last()), survey.known().newest());
         try {
             result.complete(new Plan(node, own.last(), own.commit(),

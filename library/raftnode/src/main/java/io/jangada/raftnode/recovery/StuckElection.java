@@ -69,8 +69,10 @@ final class StuckElection {
     private String advice() {
         return Generations.isPastStart(group.core().basicStatus().last())
                 ? ", as after their disks were put back to copies that were not made at the same moment."
-                        + " Keep all directories, and continue the group with the state of the member"
-                        + " whose log ends with the highest term, and then the highest index"
+                        + " Keep all directories. If a member has started without its volume, mount that, and"
+                        + " restart the member. Otherwise continue the group with the state of the member"
+                        + " whose log ends with the highest term, and then the highest index. Leave out"
+                        + " each log that was written on an empty or outdated directory"
                 : ". " + LossScope.adviceIfNew(group.id());
     }
 }

@@ -1,0 +1,79 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.model.Message;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** A member's configuration names other members than the leader's. */
+class MemberListsTest {
+    private final Hosts hosts = new ThreeVoters().hosts;
+    private final Cluster cluster = hosts.cluster;
+
+    MemberListsTest() throws IOException {}
+
+    @Test
+    void repairedMemberTakesItsMembersFromTheLeader() throws IOException {
+        hosts.wipe(1);
+        hosts.start(1, Hosts.config(1, GroupStart.NEW, 1, 2, 4));
+
+        hosts.awaitVote(1, 1);
+
+        assertThat(hosts.node(1, 1).status().confState().voters()).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
+    void lateFounderWithAnotherListTakesTheLeaders() throws IOException {
+        hosts.start(2, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.write(2, 2, "early");
+
+        hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 4));
+
+        hosts.awaitVote(1, 2);
+        hosts.awaitLines(1, 2, "early");
+        assertThat(hosts.node(1, 2).status().confState().voters()).containsExactly(1L, 2L, 3L);
+    }
+
+    /** The leader can commit nothing without this founder, so its snapshot has no entries. */
+    @Test
+    void neededFounderWithAnotherListStopsAndCanJoin() throws IOException {
+        cluster.loses = parcel -> parcel.from() == 1
+                && parcel.message().filter(Message.PreVoteRequest.class::isInstance).isPresent();
+        hosts.start(2, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 4));
+        hosts.pause();
+        assertThat(hosts.node(1, 2).details().problems().getFirst().explanation())
+                .contains("[1, 2, 3]", "[1, 2, 4]", "GroupStart.JOIN");
+
+        hosts.destroy(2, 1);
+        hosts.start(1, Hosts.config(2, GroupStart.JOIN, 1, 2));
+        hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+
+        hosts.awaitVote(1, 2);
+    }
+
+    /** The member has acknowledged the beginning of the log, and then restarts with a reason to doubt its members. */
+    @Test
+    void leaderSendsASnapshotToAMemberThatHasAcknowledgedOnlyTheBeginning() throws IOException {
+        cluster.loses = parcel -> parcel.to() == 1
+                && parcel.message().orElse(null) instanceof Message.AppendRequest;
+        GroupConfig second = Hosts.config(2, GroupStart.NEW, 1, 2, 3);
+        hosts.start(2, second);
+        hosts.start(3, second);
+        long term = hosts.lead(2, 2).status().term();
+        hosts.start(1, second);
+        hosts.pause();
+        hosts.host(1).network().send(2, new Message.AppendResponse(1, 2, term, 1));
+        hosts.done(hosts.node(2, 2).membership().addLearner(Hosts.member(4)));
+        hosts.write(2, 2, "later");
+        hosts.stop(1, 2);
+        hosts.start(1, second);
+
+        cluster.loses = parcel -> false;
+
+        hosts.awaitLines(1, 2, "later");
+    }
+}
