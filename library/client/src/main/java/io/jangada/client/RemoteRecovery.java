@@ -21,17 +21,15 @@ import java.util.List;
  */
 record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duration timeout) {
 
-    /** Plans on the member that the survivors would choose: the latest log, then one without a loss, and then the lowest ID. */
+    /** Plans on the member that the survivors would choose: the latest log, and then the lowest ID. */
     PlannedRecovery plan() throws AdminException, InterruptedException {
         checkMajorityIsLost();
         RaftStatus best = survey.members(group).stream()
                 .filter(one -> GroupVerdict.hasState(one)
                         && !GroupVerdict.reports(one, GroupProblem.REMOVED))
-                .max(Comparator.comparing((GroupDetails one) -> one.status().last())
-                        .thenComparing(one -> !one.status().stopped())
-                        .thenComparing(one -> !GroupVerdict.reports(one, GroupProblem.LOST_DATA))
-                        .thenComparing(one -> one.status().memberId(), Comparator.reverseOrder()))
                 .map(GroupDetails::status)
+                .max(Comparator.comparing(RaftStatus::last).thenComparing(one -> !one.stopped())
+                        .thenComparing(RaftStatus::memberId, Comparator.reverseOrder()))
                 .orElseThrow(
                         () -> refusal("has no member with a state among the hosts that answer"));
         if (best.stopped()) { // After a recovery, a plan of an old member would give that recovery up.

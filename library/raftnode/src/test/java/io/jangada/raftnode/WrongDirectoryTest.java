@@ -261,7 +261,7 @@ class WrongDirectoryTest {
 
         for (long id : List.of(1L, 2L, 3L)) {
             assertThatThrownBy(() -> cluster.result(hosts.node(id, 1).planRecovery()))
-                    .hasMessageContainingAll("second history", "members [2] report no loss");
+                    .hasMessageContainingAll("two histories", "the log of member 2 ends at");
         }
 
         hosts.stop(1, 1);
@@ -272,6 +272,28 @@ class WrongDirectoryTest {
         hosts.startStored(2);
         hosts.write(2, 1, "second");
         hosts.awaitLines(2, 1, "first", "second");
+    }
+
+    /** Each of the two disputes the other's run, so neither has a proven loss. */
+    @Test
+    void recoveryPrefersNoLogThatLacksCommittedEntries() throws IOException {
+        voters.writeMany();
+        hosts.pause();
+        List.of(2L, 3L).forEach(hosts::crash);
+        MemoryDisk volume = voters.restartOn(1, new MemoryDisk());
+        voters.restartOn(3, new MemoryDisk());
+        for (int start = 0; start < 4; start++) {
+            voters.restartOn(1, cluster.disk(1));
+            voters.restartOn(3, cluster.disk(3));
+            hosts.pause();
+        }
+        voters.restartOn(1, volume);
+        hosts.pause();
+
+        for (long id : List.of(1L, 3L)) {
+            assertThatThrownBy(() -> cluster.result(hosts.node(id, 1).planRecovery()))
+                    .hasMessageContaining("two histories");
+        }
     }
 
     @Test

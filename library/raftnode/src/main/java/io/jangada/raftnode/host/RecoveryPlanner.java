@@ -11,6 +11,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.recovery.VotingRight;
@@ -23,7 +24,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -86,12 +86,8 @@ public final class RecoveryPlanner {
         }
     }
 
-    /**
-     * The last entries of the peers that have answered, and the recoveries that this host knew when it asked.
-     *
-     * @param withLoss the members that have lost data, this one included
-     */
-    private record Survey(Map<Long, EntryId> ends, Set<Long> withLoss, Lineage known) {}
+    /** The logs of the peers that have answered, and the recoveries that this host knew when it asked. */
+    private record Survey(Map<Long, Survivors.Log> logs, Lineage known) {}
 
     private final RunningNode<?> node;
     private final OpenHost host;
@@ -111,7 +107,7 @@ public final class RecoveryPlanner {
                 ? Bytes.EMPTY
                 : new FieldWriter().entryId(node.status().last())
                         .flag(status.isRemoved() && !status.membership().lacks(survivor))
-                        .flag(hasLoss(node)).toBytes();
+                        .int64(node.status().commit()).flag(hasLoss(node)).toBytes();
     }
 
     private static boolean hasLoss(RunningNode<?> node) {
@@ -156,8 +152,7 @@ public final class RecoveryPlanner {
     }
 
     private Survey survey(Map<Long, CompletableFuture<AskResult>> answers, Lineage known) {
-        Map<Long, EntryId> ends = new TreeMap<>();
-        Set<Long> withLoss = new TreeSet<>(hasLoss(node) ? Set.of(group.memberId()) : Set.of());
+        Map<Long, Survivors.Log> logs = new TreeMap<>();
         answers.forEach((peer, answer) -> {
             if (answer.join() instanceof AskResult.Answered(Bytes body)
                     && body.size() >= 2 * Long.BYTES) {
@@ -166,17 +161,16 @@ public final class RecoveryPlanner {
                 // If both know that the peer has left, it cannot recover the group, and must not keep this member from that.
                 boolean hasLeft = in.hasMore() && in.flag() && !group.members().contains(peer);
                 if (counts(end, hasLeft, known)) {
-                    ends.put(peer, end);
-                }
-                // A peer of 0.5.0 or earlier names its loss only in its reports.
-                if (in.hasMore()
-                        ? in.flag()
-                        : host.ledger.lastReport(peer, group.id()).loss() != null) {
-                    withLoss.add(peer);
+                    GroupReport report = host.ledger.lastReport(peer, group.id()); // For a peer of 0.5.0 or earlier.
+                    logs.put(peer, in.hasMore()
+                            ? new Survivors.Log(end, Math.min(end.index(), in.int64()), in.flag())
+                            : new Survivors.Log(end,
+                                    Math.min(end.index(), report.durable().index()),
+                                    report.loss() != null));
                 }
             }
         });
-        return new Survey(ends, withLoss, known);
+        return new Survey(logs, known);
     }
 
     /* A member of another generation is no survivor if it is fenced, or waits there without entries while this one is valid. */
@@ -200,7 +194,7 @@ public final class RecoveryPlanner {
         RaftStatus own = node.status();
         boolean hasMajority = group.status().isMajority(voter -> voter == own.memberId()
                 ? own.votes()
-                : survey.ends().containsKey(voter) && group.health().counts(voter));
+                : survey.logs().containsKey(voter) && group.health().counts(voter));
         if (maybeRefuseOwn(own)) {
             return;
         }
@@ -219,12 +213,12 @@ public final class RecoveryPlanner {
     private void decideAtRest(Survey survey) throws IOException {
         RaftStatus own = node.status();
         StoredGroup stored = host.writer.stored(group.id());
-        List<String> valid = survey.ends().entrySet().stream()
-                .filter(end -> survey.known().admits(end.getValue().term()))
-                .map(end -> Long.toHexString(end.getKey())).toList();
+        List<String> valid = survey.logs().entrySet().stream()
+                .filter(log -> survey.known().admits(log.getValue().end().term()))
+                .map(log -> Long.toHexString(log.getKey())).toList();
         Set<Long> members = host.storedMembers.read(group.id(), own.confState());
         if (survey.known().isAmbiguous(own.last().term())) { // The log of a stranger may belong to the rival.
-            survey.ends().keySet().retainAll(members);
+            survey.logs().keySet().retainAll(members);
         }
         if (!node.isFenced()) {
             refuseAsStopped();
@@ -249,28 +243,18 @@ public final class RecoveryPlanner {
         return result.isDone();
     }
 
-    /* Among equal logs, one without a loss wins, and then the lowest ID. So survivors that reach each other get one plan, even if the operator asks them all. */
     private boolean maybeNameBetter(RaftStatus own, Survey survey) {
-        Map<Long, EntryId> ends = new TreeMap<>(survey.ends());
-        ends.put(own.memberId(), own.last());
-        long best = Collections
-                .max(ends.entrySet(),
-                        Map.Entry.<Long, EntryId>comparingByValue()
-                                .thenComparing(end -> !survey.withLoss().contains(end.getKey()))
-                                .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())))
-                .getKey();
-        List<String> intact = ends.keySet().stream()
-                .filter(id -> !survey.withLoss().contains(id)
-                        && Generations.isPastStart(ends.get(id)))
-                .map(Long::toHexString).toList();
-        if (survey.withLoss().contains(best) && !intact.isEmpty()) {
-            refuse(("member %x has the latest log, but it has lost data, so that log may be a second history."
-                    + " The members %s report no loss. If a member has started without its volume, mount that, and"
-                    + " restart the member. Otherwise stop the group on the side that you give up, and plan again")
-                    .formatted(best, intact));
+        var survivors = new Survivors(survey.logs(), own.memberId(),
+                new Survivors.Log(own.last(), own.commit(), hasLoss(node)));
+        long best = survivors.best().getKey();
+        if (survivors.mayHaveTwoHistories()) {
+            refuse("the survivors may have two histories, and either may be the true one: "
+                    + survivors
+                    + ". If a member has started without its volume, mount that, and restart the member. Otherwise"
+                    + " check which members have your data, stop the group on the others, and plan again");
         } else if (best != own.memberId()) {
             String better = "member " + Long.toHexString(best) + ", whose log ends at "
-                    + ends.get(best) + "; this one ends at " + own.last();
+                    + survivors.best().getValue().end() + "; this one ends at " + own.last();
             refuse(group.members().contains(best)
                     ? "recover it on " + better
                     : "the group may have moved, and still have a majority. Plan on " + better
@@ -285,7 +269,8 @@ public final class RecoveryPlanner {
         NavigableSet<Long> missing = new TreeSet<>(members);
         int rank = missing.headSet(own.memberId()).size();
         missing.remove(own.memberId());
-        missing.removeIf(id -> survey.ends().containsKey(id) && !survey.withLoss().contains(id));
+        missing.removeIf(
+                id -> survey.logs().get(id) instanceof Survivors.Log log && !log.hasLoss());
         int before = Math.max(Generations.reachedBy(own.last()), survey.known().newest());
         try {
             result.complete(new Plan(node, own.last(), own.commit(),

@@ -25,7 +25,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             + QuorumFacts.IF_LOST;
     private static final String IF_LOST = "If a majority is lost for good, keep every directory that is left: stop"
             + " those members, run jangada snapshot save --data-dir DIR FILE on each, and restore the file with the"
-            + " newest log, unless an empty or outdated directory wrote that log. See docs/server/disasters.md: \"After the loss of a majority\".";
+            + " newest log, unless that log is a second history. See docs/server/disasters.md: \"After the loss of a majority\".";
     static final Duration ELECTIONS_TIME = Duration.ofMinutes(15);
     static final int ELECTIONS_MAX = 4;
     /** An election is over by then. Streams that need a leader end at the same time (etcd: maxNoLeaderCnt). */

@@ -464,8 +464,8 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Asks for the receiver's last entry. The {@link Answer} has its ID, or is empty if the receiver does not run the group. Since version 6, a
-     * flag follows: whether the receiver was removed while the sender was a member.
+     * Asks for the receiver's last entry. The {@link Answer} has its ID, or is empty if the receiver does not run the group. Since version 6,
+     * three fields follow: whether the receiver was removed while the sender was a member, its commit index, and whether it has lost data.
      */
     record LogEndWanted(long number, long group) implements PeerMessage {
         @Override

@@ -1,0 +1,56 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.host;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.Generations;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The logs of the members that a recovery in place can choose from. Immutable. */
+final class Survivors {
+    /** @param commit the highest index that the member knows to be committed */
+    record Log(EntryId end, long commit, boolean hasLoss) {
+        @Override
+        public String toString() {
+            return "ends at " + end + ", with commit index " + commit
+                    + (hasLoss ? " and a loss" : "");
+        }
+    }
+
+    private final Map<Long, Log> logs;
+
+    Survivors(Map<Long, Log> peers, long member, Log own) {
+        logs = new TreeMap<>(peers);
+        logs.put(member, own);
+    }
+
+    /** Among equal logs the lowest ID wins. So survivors that reach each other get one plan, even if the operator asks them all. */
+    Map.Entry<Long, Log> best() {
+        return Collections.max(logs.entrySet(),
+                Map.Entry.<Long, Log>comparingByValue(Comparator.comparing(Log::end))
+                        .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())));
+    }
+
+    /**
+     * Whether the order of the logs may mean nothing, because wrong directories have written some of them. That is certain if the best log
+     * lacks a committed entry. It is possible if only members with a loss have that log.
+     */
+    boolean mayHaveTwoHistories() {
+        EntryId best = best().getValue().end();
+        List<EntryId> intact = logs.values().stream().filter(log -> !log.hasLoss()).map(Log::end)
+                .filter(Generations::isPastStart).toList();
+        return (!intact.isEmpty() && !intact.contains(best))
+                || logs.values().stream().anyMatch(log -> log.commit() > best.index());
+    }
+
+    @Override
+    public String toString() {
+        return logs.entrySet().stream().map(
+                log -> "the log of member " + Long.toHexString(log.getKey()) + " " + log.getValue())
+                .collect(Collectors.joining("; "));
+    }
+}
