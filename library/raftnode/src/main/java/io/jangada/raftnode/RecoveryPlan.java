@@ -35,7 +35,7 @@ public final class RecoveryPlan {
         return plan.keeps(applied);
     }
 
-    /** The other members that have not answered, do not run the group, or have lost data. */
+    /** The members that have not answered, do not run the group, or have lost data. The last may include the survivor. */
     public Set<Long> missing() {
         return plan.missing();
     }

@@ -294,6 +294,65 @@ class WrongDirectoryTest {
             assertThatThrownBy(() -> cluster.result(hosts.node(id, 1).planRecovery()))
                     .hasMessageContaining("two histories");
         }
+
+        hosts.stop(3, 1);
+        RecoveryPlan plan = cluster.result(hosts.node(1, 1).planRecovery());
+        hosts.stop(1, 1);
+        hosts.host(1).recover(plan);
+        hosts.startStored(1);
+        hosts.wipe(3);
+        hosts.start(3, Hosts.config(1, GroupStart.JOIN, 3));
+        hosts.pause();
+        hosts.done(hosts.node(1, 1).membership().addVoter(Hosts.member(3), Cluster.LONG));
+        assertThat(hosts.journal(3, 1).lines()).hasSize(31);
+    }
+
+    @Test
+    void recoveryPlanNamesTheSurvivorsOwnLoss() throws IOException {
+        MemoryDisk copy = cluster.disk(1).afterCrash();
+        voters.writeMany();
+        hosts.pause();
+        hosts.crash(3);
+        voters.restartOn(1, copy);
+        hosts.pause();
+        hosts.crash(2);
+
+        assertThat(cluster.result(hosts.node(1, 1).planRecovery()).missing()).containsExactly(1L,
+                2L, 3L);
+    }
+
+    /** The late founder 3 meets only the empty directories, so the true one counts as stray. */
+    @Test
+    void trueMemberThatWasLeftBehindGetsAPlanAfterItsRestart() throws IOException {
+        Hosts late = new Hosts(3);
+        late.crash(3);
+        late.start(1, ThreeVoters.CONFIG);
+        late.start(2, ThreeVoters.CONFIG);
+        late.write(1, 1, "true");
+        late.pause();
+        MemoryDisk volume = late.cluster.disk(1);
+        late.crash(2);
+        late.wipe(1);
+        late.wipe(2);
+        late.wipe(3);
+        late.begin(1, 1, 2, 3);
+        late.lead(3, 1);
+        late.crash(1);
+        late.cluster.disks.put(1L, volume);
+        late.open(1);
+        late.startStored(1);
+        late.pause();
+        assertThat(late.node(1, 1).running().group().status().failure())
+                .containsInstanceOf(LeftBehindException.class);
+
+        List.of(1L, 2L, 3L).forEach(late::crash);
+        late.open(1);
+        late.startStored(1);
+        RecoveryPlan plan = late.cluster.result(late.node(1, 1).planRecovery());
+        late.stop(1, 1);
+        late.host(1).recover(plan);
+        late.startStored(1);
+        late.awaitLines(1, 1, "true");
     }
 
     @Test

@@ -243,9 +243,13 @@ public final class RecoveryPlanner {
         return result.isDone();
     }
 
-    private boolean maybeNameBetter(RaftStatus own, Survey survey) {
-        var survivors = new Survivors(survey.logs(), own.memberId(),
+    private Survivors survivors(RaftStatus own, Survey survey) {
+        return new Survivors(survey.logs(), own.memberId(),
                 new Survivors.Log(own.last(), own.commit(), hasLoss(node)));
+    }
+
+    private boolean maybeNameBetter(RaftStatus own, Survey survey) {
+        Survivors survivors = survivors(own, survey);
         long best = survivors.best().getKey();
         if (survivors.mayHaveTwoHistories()) {
             refuse("the survivors may have two histories, and either may be the true one: "
@@ -268,9 +272,7 @@ public final class RecoveryPlanner {
             NavigableMap<Long, Long> terms) {
         NavigableSet<Long> missing = new TreeSet<>(members);
         int rank = missing.headSet(own.memberId()).size();
-        missing.remove(own.memberId());
-        missing.removeIf(
-                id -> survey.logs().get(id) instanceof Survivors.Log log && !log.hasLoss());
+        missing.removeAll(survivors(own, survey).intact().keySet());
         int before = Math.max(Generations.reachedBy(own.last()), survey.known().newest());
         try {
             result.complete(new Plan(node, own.last(), own.commit(),

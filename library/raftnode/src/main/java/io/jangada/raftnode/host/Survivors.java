@@ -35,13 +35,20 @@ final class Survivors {
                         .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())));
     }
 
+    /** The logs of the members without a loss. */
+    Map<Long, Log> intact() {
+        Map<Long, Log> intact = new TreeMap<>(logs);
+        intact.values().removeIf(Log::hasLoss);
+        return intact;
+    }
+
     /**
      * Whether the order of the logs may mean nothing, because wrong directories have written some of them. That is certain if the best log
      * lacks a committed entry. It is possible if only members with a loss have that log.
      */
     boolean mayHaveTwoHistories() {
         EntryId best = best().getValue().end();
-        List<EntryId> intact = logs.values().stream().filter(log -> !log.hasLoss()).map(Log::end)
+        List<EntryId> intact = intact().values().stream().map(Log::end)
                 .filter(Generations::isPastStart).toList();
         return (!intact.isEmpty() && !intact.contains(best))
                 || logs.values().stream().anyMatch(log -> log.commit() > best.index());
