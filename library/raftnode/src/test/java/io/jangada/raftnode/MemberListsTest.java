@@ -37,6 +37,23 @@ class MemberListsTest {
         assertThat(hosts.node(1, 2).status().confState().voters()).containsExactly(1L, 2L, 3L);
     }
 
+    /** A needless snapshot would halt the group while its leader's state machine stalls. */
+    @Test
+    void memberOfAnEarlierGenerationCausesNoSnapshot() throws IOException {
+        hosts.destroy(1, 1, 2);
+
+        try (LogLines log = new LogLines()) {
+            hosts.start(1, ThreeVoters.CONFIG);
+            hosts.pause();
+            hosts.start(2, ThreeVoters.CONFIG);
+            hosts.pause();
+            hosts.write(1, 1, "new");
+            hosts.awaitLines(2, 1, "new");
+
+            assertThat(log.beginningWith("sending snapshot")).isEmpty();
+        }
+    }
+
     /** The leader can commit nothing without this founder, so its snapshot has no entries. */
     @Test
     void neededFounderWithAnotherListStopsAndCanJoin() throws IOException {

@@ -30,9 +30,10 @@ public final class FirstEntries {
         this.right = right;
     }
 
-    /** Takes the voters from a peer's answer, before that answer counts. */
+    /** Takes the voters from a peer's answer, before that answer counts. Voters from before the beginning of the log are an earlier generation's. */
     void peerNames(Electorate voters) {
         if (group.status().membership().isKnown()
+                && voters.index() >= group.status().electorate().index()
                 && !voters.equals(group.status().electorate())) {
             isDisputed = true;
         }
