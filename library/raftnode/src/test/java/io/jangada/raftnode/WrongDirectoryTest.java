@@ -308,6 +308,24 @@ class WrongDirectoryTest {
     }
 
     @Test
+    void longerSecondHistoryGetsNoPlanWhileTheHostsDisputeTheirRuns() throws IOException {
+        List.of(2L, 3L).forEach(hosts::crash);
+        MemoryDisk volume = voters.restartOn(1, new MemoryDisk());
+        voters.restartOn(3, new MemoryDisk());
+        for (int i = 0; i < 8; i++) {
+            hosts.write(3, 1, "wrong");
+        }
+        voters.restartOn(3, cluster.disk(3));
+        voters.restartOn(1, cluster.disk(1));
+        hosts.pause();
+        voters.restartOn(1, volume);
+        hosts.pause();
+
+        assertThatThrownBy(() -> cluster.result(hosts.node(3, 1).planRecovery()))
+                .hasMessageContaining("two histories");
+    }
+
+    @Test
     void recoveryPlanNamesTheSurvivorsOwnLoss() throws IOException {
         MemoryDisk copy = cluster.disk(1).afterCrash();
         voters.writeMany();

@@ -251,11 +251,15 @@ public final class RecoveryPlanner {
     private boolean maybeNameBetter(RaftStatus own, Survey survey) {
         Survivors survivors = survivors(own, survey);
         long best = survivors.best().getKey();
-        if (survivors.mayHaveTwoHistories()) {
+        boolean isDisputed = survey.logs().entrySet().stream()
+                .anyMatch(log -> host.ledger.isRefused(log.getKey())
+                        && Generations.isPastStart(log.getValue().end()));
+        if (isDisputed || survivors.mayHaveTwoHistories()) {
             refuse("the survivors may have two histories, and either may be the true one: "
                     + survivors
-                    + ". If a member has started without its volume, mount that, and restart the member. Otherwise"
-                    + " check which members have your data, stop the group on the others, and plan again");
+                    + ". A member with a loss may still have the most data. If one has started without its volume, and was not"
+                    + " repaired since, keep both directories, and restart it on the volume. Otherwise check which members"
+                    + " have your data, stop the group or the host on the others, and plan again");
         } else if (best != own.memberId()) {
             String better = "member " + Long.toHexString(best) + ", whose log ends at "
                     + survivors.best().getValue().end() + "; this one ends at " + own.last();

@@ -35,7 +35,7 @@ final class RecoveryOutputs {
         plan.missing().stream().filter(survey.hosts()::containsKey)
                 .forEach(id -> output.warn("the host of the missing member "
                         + Long.toHexString(id)
-                        + " is up: if it has the group's data, start or reconnect the group there first, or mount its volume"));
+                        + " is up: if it has the group's data, start or reconnect the group there first. If it reports a loss, check its volume"));
         return GroupOutputs.withWarnings(output, survey);
     }
 

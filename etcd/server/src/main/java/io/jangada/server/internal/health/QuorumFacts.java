@@ -61,7 +61,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             case NONE -> Optional.empty();
             case UNELECTABLE -> Optional.of(Finding.problem(Check.QUORUM,
                     name + " knows no leader, and nobody can be elected any more: too many voters have lost data",
-                    "If a member has started without its volume, mount that, and restart the member. "
+                    "If a member has started without its volume, and was not repaired since, keep both directories, and restart it on the volume. "
                             + IF_LOST));
             case TWO_GROUPS -> Optional.of(Finding.problem(Check.QUORUM,
                     "there are two groups, and both accept writes: " + name
