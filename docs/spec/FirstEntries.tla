@@ -6,9 +6,10 @@ No entry names the founders, and a change names only the voter that comes or goe
 its own configuration, which may be any list.
 
 The guards. Without any one of them TLC finds a member with other voters than the group had at the same index:
-  dispute   A member begins with a snapshot if a peer names other voters.
+  dispute   A member begins with a snapshot if its leader names other voters.
   changed   It also does if the members have changed since the start. A list of the present voters is no base for older changes.
   answer    A member takes its first entries only from a leader that has answered it.
+  named     That answer must name voters of this generation. The leader may have answered before it had the group.
 
 The model leaves out elections and learners. It has one leader, and each entry is committed. A member that has lost data always begins
 with a snapshot; the model shows that the guards suffice without that.
@@ -17,7 +18,7 @@ EXTENDS Naturals, Sequences
 
 CONSTANTS Hosts, Founders, Guards, LogMax
 
-ASSUME Guards \subseteq {"dispute", "changed", "answer"}
+ASSUME Guards \subseteq {"dispute", "changed", "answer", "named"}
 
 VARIABLES
     log,       \* the group's voters at each index; the index 1 is the start, and no entry
@@ -44,6 +45,12 @@ Answer ==
                      \/ "changed" \in Guards /\ \E i \in 1..Len(log) : log[i] # Founders
     /\ UNCHANGED <<log, applied, voters>>
 
+\* The member asks again after an answer without such voters.
+\* Class: FirstEntries
+EarlyAnswer ==
+    /\ ~hasAnswer /\ hasAnswer' = ("named" \notin Guards)
+    /\ UNCHANGED <<log, applied, voters, isDisputed>>
+
 \* Class: FirstEntries
 Replay ==
     /\ applied < Len(log) /\ applied' = applied + 1
@@ -57,7 +64,7 @@ InstallSnapshot ==
     /\ UNCHANGED <<log, isDisputed, hasAnswer>>
 
 Next ==
-    \/ Answer \/ Replay \/ InstallSnapshot
+    \/ Answer \/ EarlyAnswer \/ Replay \/ InstallSnapshot
     \/ \E h \in Hosts : Commit(Newest \cup {h}) \/ Commit(Newest \ {h})
 
 Spec == Init /\ [][Next]_vars

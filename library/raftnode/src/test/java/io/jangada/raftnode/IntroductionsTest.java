@@ -10,6 +10,7 @@ import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
@@ -94,6 +95,12 @@ class IntroductionsTest {
     static Bytes reply(Run known, boolean isAlive, long group) {
         return new RecoveryAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
                 Set.of(), Map.of(), Map.of()).encode();
+    }
+
+    /** The answer of a peer that has founded {@code group} with these voters. */
+    static Bytes foundersReply(long group, Set<Long> voters) {
+        return new RecoveryAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(), Set.of(),
+                Map.of(group, new Electorate(1, voters)), Map.of()).encode();
     }
 
     private RecoveryAnswer ask(Run self, Run follows) {

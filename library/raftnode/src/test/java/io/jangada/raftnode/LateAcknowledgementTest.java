@@ -9,7 +9,6 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -75,7 +75,7 @@ class LateAcknowledgementTest {
         cluster.start(1, GroupStart.NEW);
         two.start(new IntroductionsTest.Listener());
         cluster.loops.runFor(Duration.ofMillis(100));
-        two.sendNote(1, IntroductionsTest.reply(Run.NONE, false, GROUP));
+        two.sendNote(1, IntroductionsTest.foundersReply(GROUP, Set.of(1L, 2L, 3L)));
         three.start(new IntroductionsTest.Listener());
         cluster.loops.runFor(Duration.ofMillis(100));
         List<Entry> afterCrashes = new ArrayList<>();

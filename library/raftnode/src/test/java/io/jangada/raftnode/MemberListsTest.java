@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.Message;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member's configuration names other members than the leader's. */
 class MemberListsTest {
@@ -37,6 +39,26 @@ class MemberListsTest {
         assertThat(hosts.node(1, 2).status().confState().voters()).containsExactly(1L, 2L, 3L);
     }
 
+    /** The others answer member 1 without the group, or in an earlier generation of it. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void earlyAnswerConfirmsNoList(long group) throws IOException {
+        hosts.destroy(group, 1);
+        hosts.start(1, Hosts.config(group, GroupStart.NEW, 1, 2, 4));
+        hosts.pause();
+        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1;
+        hosts.destroy(group, 2, 3);
+        hosts.start(2, Hosts.config(group, GroupStart.NEW, 1, 2, 3));
+        hosts.start(3, Hosts.config(group, GroupStart.NEW, 1, 2, 3));
+        hosts.lead(2, group);
+        hosts.write(2, group, "new");
+        cluster.loses = parcel -> false;
+
+        hosts.pause();
+        hosts.awaitLines(1, group, "new");
+        assertThat(hosts.node(1, group).status().confState().voters()).containsExactly(1L, 2L, 3L);
+    }
+
     /** A needless snapshot would halt the group while its leader's state machine stalls. */
     @Test
     void memberOfAnEarlierGenerationCausesNoSnapshot() throws IOException {
@@ -45,6 +67,9 @@ class MemberListsTest {
         try (LogLines log = new LogLines()) {
             hosts.start(1, ThreeVoters.CONFIG);
             hosts.pause();
+            cluster.loses = parcel -> parcel.from() == 1
+                    && parcel.message().filter(Message.PreVoteRequest.class::isInstance)
+                            .isPresent();
             hosts.start(2, ThreeVoters.CONFIG);
             hosts.pause();
             hosts.write(1, 1, "new");

@@ -11,7 +11,6 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.WalVersionException;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -102,7 +102,7 @@ class UpgradeTest {
         cluster.start(1, GroupStart.NEW);
         two.start(new IntroductionsTest.Listener());
         cluster.loops.runFor(Duration.ofMillis(100));
-        two.sendNote(1, IntroductionsTest.reply(Run.NONE, false, GROUP));
+        two.sendNote(1, IntroductionsTest.foundersReply(GROUP, Set.of(1L, 2L)));
         AtomicReference<Throwable> why = new AtomicReference<>();
         cluster.node(1).addObserver(new RaftObserver() {
             @Override

@@ -292,6 +292,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.RecoveryAdvanced(boolean votes) -> parts.group.recoveryAdvanced(votes);
             case GroupEvent.StartRefused(long peer, long index) ->
                 parts.recovery.startRefused(peer, index);
+            case GroupEvent.ReportChanged() -> host.introductions.announceChange(parts.group.id());
             case GroupEvent.LossReported(long peer, GroupReport report) ->
                 parts.recovery.maybeRepair(peer, report);
             case GroupEvent.ChecksumsKnown known -> parts.comparisons.answered(known);

@@ -257,8 +257,8 @@ public final class RecoveryPlanner {
         if (isDisputed || survivors.mayHaveTwoHistories()) {
             refuse("the survivors may have two histories, and either may be the true one: "
                     + survivors
-                    + ". A member with a loss may still have the most data. If one has started without its volume, and was not"
-                    + " repaired since, keep both directories, and restart it on the volume. Otherwise check which members"
+                    + ". A member with a loss may still have the most data. If one has started without its volume, and none of"
+                    + " its groups was repaired since, keep both directories, and restart it on the volume. Otherwise check which members"
                     + " have your data, stop the group or the host on the others, and plan again");
         } else if (best != own.memberId()) {
             String better = "member " + Long.toHexString(best) + ", whose log ends at "

@@ -6,21 +6,28 @@ import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a log without entries may take a leader's entries. Such a log has its members from the configuration, and its first index
- * matches the leader's whatever that list says. So the member asks for a snapshot, which has the true members, if it has lost data or a
- * peer has other or later members. Thread-safe: two flags that only rise.
+ * matches the leader's whatever that list says. So the member asks for a snapshot, which has the true members, if it has lost data or its
+ * leader does not name the same members at the same index. Thread-safe: a concurrent map, and a flag that only rises.
  */
 public final class FirstEntries {
+    /** What a peer's answers say about this member's list. Without a verdict, none has named voters of this generation. */
+    private enum Verdict {
+        ASKED_AGAIN, SAME, OTHER
+    }
+
     private final Group group;
     private final Inbox inbox;
     private final VotingRight right;
-    /** Written by the node loop, read by the network's threads. */
-    private volatile boolean isDisputed;
+    private final Map<Long, Verdict> verdicts = new ConcurrentHashMap<>();
     /** Written and read by the network's threads. */
     private volatile boolean isConfirmed;
 
@@ -30,25 +37,49 @@ public final class FirstEntries {
         this.right = right;
     }
 
-    /** Takes the voters from a peer's answer, before that answer counts. Voters from before the beginning of the log are an earlier generation's. */
-    void peerNames(Electorate voters) {
-        if (group.status().membership().isKnown()
-                && voters.index() >= group.status().electorate().index()
-                && !voters.equals(group.status().electorate())) {
-            isDisputed = true;
+    /** Takes the voters from the answer of {@code peer}, before that answer counts. Node loop. */
+    void peerNames(long peer, @Nullable Electorate voters) {
+        Electorate own = group.status().electorate();
+        boolean wasAskedAgain = asks(peer);
+        // Voters from before the beginning of the log are an earlier generation's. A leader of 0.5.0 may name none.
+        if (wasAskedAgain || (voters != null && voters.index() >= own.index())) {
+            verdicts.put(peer, own.equals(voters) ? Verdict.SAME : Verdict.OTHER);
         }
+        if (wasAskedAgain) {
+            inbox.post(new GroupEvent.ReportChanged());
+        }
+    }
+
+    /** Whether this member needs another answer of {@code peer}. */
+    boolean asks(long peer) {
+        return verdicts.get(peer) == Verdict.ASKED_AGAIN;
+    }
+
+    /** The peers that this member {@link #asks}. */
+    List<Long> asked() {
+        return verdicts.containsValue(Verdict.ASKED_AGAIN)
+                ? verdicts.keySet().stream().filter(this::asks).toList()
+                : List.of();
     }
 
     /** Returns {@code append}, which continues a log without entries, as the core must get it; null if the leader must send it again. */
     public @Nullable Message admit(Message.AppendRequest append) {
         boolean hasAnswer = right.hasAnswerOf(append.from());
-        if (!isConfirmed && (isDisputed || right.state() == VotingRight.State.LOST_DATA)) {
+        Verdict verdict = verdicts.get(append.from());
+        if (!isConfirmed
+                && (verdict == Verdict.OTHER || right.state() == VotingRight.State.LOST_DATA)) {
             // The core refuses this, since no leader has the first term. The leader has no earlier entry to try, and sends a snapshot.
             return new Message.AppendRequest(append.from(), append.to(), append.term(),
                     new EntryId(append.term(), append.previous().index()), List.of(),
                     append.commit());
         }
-        return hasAnswer || isConfirmed ? append : null;
+        if (isConfirmed || (hasAnswer && verdict == Verdict.SAME)) {
+            return append;
+        }
+        if (hasAnswer && verdicts.putIfAbsent(append.from(), Verdict.ASKED_AGAIN) == null) {
+            inbox.post(new GroupEvent.ReportChanged());
+        }
+        return null;
     }
 
     /** Takes a leader's snapshot that has no entries either. If the log already ends there, the core ignores it, so the members must be equal. */
@@ -60,7 +91,8 @@ public final class FirstEntries {
         }
         inbox.fail(new IllegalStateException(("group %s has begun with the voters %s, but this"
                 + " member's configuration names %s: destroy the group on this host, and start it"
-                + " with GroupStart.JOIN and an empty state").formatted(group.id(),
+                + " with GroupStart.JOIN and an empty state. If this member's list is the right one, retry the creation on all founders")
+                .formatted(group.id(),
                         snapshot.confState().voters(), group.status().confState().voters())));
     }
 }

@@ -155,7 +155,8 @@ public final class LossCheck {
                 spared.peerHas(peer, group, ledger.lastReport(peer, group.id()).durable());
             }
         });
-        forEach(answer.electorates(), (group, voters) -> group.firstEntries().peerNames(voters));
+        forEach(answer.promises(), (group, promise) -> group.firstEntries().peerNames(peer,
+                answer.electorates().get(group.id())));
         if (witnesses.counts(peer, answer)) {
             RecoveryAnswer proof = witnesses.isExcused(peer) ? withoutPromises(answer) : answer;
             forEach(answer.promises(), (group, promise) -> {

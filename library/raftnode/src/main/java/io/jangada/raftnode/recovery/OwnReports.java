@@ -51,7 +51,7 @@ public final class OwnReports {
             if (loss != null) {
                 losses.put(group.id(), loss);
             }
-            if (asks(group.votingRight(), peer, loss)) {
+            if (asks(group, peer, loss)) {
                 asks.add(group.id());
             }
             long logId = group.votingRight().logId();
@@ -79,7 +79,7 @@ public final class OwnReports {
     /** The current report about {@code group}, for a page to {@code peer}. */
     GroupReport report(long peer, Recovery group) {
         Report.Loss loss = loss(group, file.saved());
-        return new GroupReport(group.storage().durable(), asks(group.votingRight(), peer, loss),
+        return new GroupReport(group.storage().durable(), asks(group, peer, loss),
                 loss, group.votingRight().logId());
     }
 
@@ -93,7 +93,9 @@ public final class OwnReports {
                 : null;
     }
 
-    private static boolean asks(VotingRight right, long peer, Report.@Nullable Loss loss) {
-        return !right.hasAnswerOf(peer) || (!right.votes() && loss == null);
+    private static boolean asks(Recovery group, long peer, Report.@Nullable Loss loss) {
+        VotingRight right = group.votingRight();
+        return !right.hasAnswerOf(peer) || group.firstEntries().asks(peer)
+                || (!right.votes() && loss == null);
     }
 }

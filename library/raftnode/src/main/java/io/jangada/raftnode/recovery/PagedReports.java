@@ -39,7 +39,7 @@ public final class PagedReports {
 
     /** The facts about a group whose change cannot wait. Each start of a group has its own {@code right}. */
     private record Urgent(VotingRight right, VotingRight.State state, Report.@Nullable Loss loss,
-            long logId, Electorate own, Electorate ofPeers) {}
+            long logId, Electorate own, Electorate ofPeers, List<Long> askedAgain) {}
 
     /** A group at the last update, and the peers to which it reports. */
     private record Seen(Recovery group, Urgent urgent, EntryId durable, List<Long> peers) {}
@@ -85,7 +85,8 @@ public final class PagedReports {
         }
         VotingRight right = group.votingRight();
         Urgent urgent = new Urgent(right, right.state(), OwnReports.loss(group, file.saved()),
-                right.logId(), group.status().electorate(), right.peersElectorate());
+                right.logId(), group.status().electorate(), right.peersElectorate(),
+                group.firstEntries().asked());
         EntryId durable = group.storage().durable();
         if (before == null || !before.urgent().equals(urgent)) {
             share(group, urgent);

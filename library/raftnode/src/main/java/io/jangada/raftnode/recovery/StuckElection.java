@@ -69,8 +69,8 @@ final class StuckElection {
     private String advice() {
         return Generations.isPastStart(group.core().basicStatus().last())
                 ? ", as after their disks were put back to copies that were not made at the same moment."
-                        + " Keep all directories. If a member has started without its volume, and was not"
-                        + " repaired since, restart it on the volume. Otherwise continue the group with the state of the member"
+                        + " Keep all directories. If a member has started without its volume, and none of"
+                        + " its groups was repaired since, restart it on the volume. Otherwise continue the group with the state of the member"
                         + " whose log ends with the highest term, and then the highest index. But a"
                         + " higher term with a lower index may be a second history, so check the data first"
                 : ". " + LossScope.adviceIfNew(group.id());

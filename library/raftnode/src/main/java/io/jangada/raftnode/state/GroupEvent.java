@@ -233,6 +233,9 @@ public sealed interface GroupEvent {
     /** The {@code report} of {@code peer} names a loss of data. */
     record LossReported(long peer, GroupReport report) implements FromPeers, Quiet {}
 
+    /** This member has begun or ended asking its leader for the members. */
+    record ReportChanged() implements FromPeers {}
+
     /** All members have answered an attempt of {@code call}, or their time is up. */
     record ChecksumsKnown(CompareMembers call, long index,
             Map<Long, CompletableFuture<AskResult>> answers, long deadlineNanos,
