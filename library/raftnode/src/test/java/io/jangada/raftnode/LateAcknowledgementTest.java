@@ -78,6 +78,8 @@ class LateAcknowledgementTest {
         two.sendNote(1, IntroductionsTest.foundersReply(GROUP, Set.of(1L, 2L, 3L)));
         three.start(new IntroductionsTest.Listener());
         cluster.loops.runFor(Duration.ofMillis(100));
+        three.sendNote(1, IntroductionsTest.foundersReply(GROUP, Set.of(1L, 2L, 3L)));
+        cluster.loops.runFor(Duration.ofMillis(100));
         List<Entry> afterCrashes = new ArrayList<>();
         cluster.overhears = message -> {
             if (message instanceof Message.AppendResponse answer && answer.term() == 4) {

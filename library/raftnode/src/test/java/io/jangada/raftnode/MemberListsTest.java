@@ -59,6 +59,27 @@ class MemberListsTest {
         assertThat(hosts.node(1, group).status().confState().voters()).containsExactly(1L, 2L, 3L);
     }
 
+    @Test
+    void founderThatHasLedWithAnotherListTakesTheNextLeaders() throws IOException {
+        cluster.loses = parcel -> parcel.message()
+                .filter(message -> message instanceof Message.AppendRequest
+                        || (parcel.from() == 2 && message instanceof Message.PreVoteRequest))
+                .isPresent();
+        hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 4));
+        hosts.start(2, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.pause();
+        assertThat(hosts.node(1, 2).status().last().index()).isGreaterThan(1);
+        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1;
+        hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.lead(2, 2);
+        hosts.write(2, 2, "true");
+        cluster.loses = parcel -> false;
+        hosts.pause();
+
+        hosts.awaitLines(1, 2, "true");
+        assertThat(hosts.node(1, 2).status().confState().voters()).containsExactly(1L, 2L, 3L);
+    }
+
     /** A needless snapshot would halt the group while its leader's state machine stalls. */
     @Test
     void memberOfAnEarlierGenerationCausesNoSnapshot() throws IOException {

@@ -237,6 +237,7 @@ class RecoverySpecTest {
             StrayLogs;    wait;        NoStrayLogIsContinued is violated
             FirstEntries; changed;     TheVotersAgree is violated
             FirstEntries; dispute;     TheVotersAgree is violated
+            FirstEntries; own;         TheVotersAgree is violated
             FirstEntries; named;       TheVotersAgree is violated
             FirstEntries; answer;      TheVotersAgree is violated
             Promotion;    leader;      AddLearnerCostsNoVote is violated

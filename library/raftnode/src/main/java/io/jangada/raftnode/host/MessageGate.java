@@ -47,7 +47,7 @@ public record MessageGate(RunningNode<?> node) {
                         .orElse(true);
             }
         }
-        if (message instanceof Message.AppendRequest append && isWholeLog(append.previous())) {
+        if (message instanceof Message.AppendRequest append && isUnprovenStart(append.previous())) {
             Message admitted = node.recovery.firstEntries().admit(append);
             return admitted == null || post(admitted);
         }
@@ -62,10 +62,10 @@ public record MessageGate(RunningNode<?> node) {
         return !(message instanceof Message.InstallSnapshot) && post(message);
     }
 
-    /** Whether the log has no entries, and begins after {@code id}. */
-    private boolean isWholeLog(EntryId id) {
+    /** Whether the log begins after {@code id}, and has no committed entry. It may have those of its own time as a leader. */
+    private boolean isUnprovenStart(EntryId id) {
         return !Generations.isPastStart(id) && id.index() > 0
-                && id.equals(node.node.status().last());
+                && id.index() == node.node.status().hardState().commit();
     }
 
     /*
@@ -108,7 +108,7 @@ public record MessageGate(RunningNode<?> node) {
         }
         node.timeline.received(header);
         if (!Generations.isPastStart(header.snapshot().id())) {
-            node.recovery.firstEntries().offered(header.snapshot(), node.node.status().last());
+            node.recovery.firstEntries().offered(header.snapshot());
         }
         if (header.snapshot().index() <= node.applier.index()) {
             // The core answers with the end of its log. Without that, the leader would send the

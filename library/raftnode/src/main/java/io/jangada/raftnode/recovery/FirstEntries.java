@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a log without entries may take a leader's entries. Such a log has its members from the configuration, and its first index
+ * Decides whether a log without committed entries may take a leader's entries. Such a log has its members from the configuration, and its first index
  * matches the leader's whatever that list says. So the member asks for a snapshot, which has the true members, if it has lost data or its
  * leader does not name the same members at the same index. Thread-safe: a concurrent map, and a flag that only rises.
  */
@@ -37,13 +37,20 @@ public final class FirstEntries {
         this.right = right;
     }
 
-    /** Takes the voters from the answer of {@code peer}, before that answer counts. Node loop. */
-    void peerNames(long peer, @Nullable Electorate voters) {
+    /**
+     * Takes the voters from the answer of {@code peer}, before that answer counts. Node loop.
+     *
+     * @param isOlder whether the peer runs 0.5.0 or earlier. It then names only voters that have changed, so its first list stays unchecked
+     */
+    void peerNames(long peer, @Nullable Electorate voters, boolean isOlder) {
         Electorate own = group.status().electorate();
         boolean wasAskedAgain = asks(peer);
-        // Voters from before the beginning of the log are an earlier generation's. A leader of 0.5.0 may name none.
+        // Voters from before the beginning of the log are an earlier generation's.
         if (wasAskedAgain || (voters != null && voters.index() >= own.index())) {
-            verdicts.put(peer, own.equals(voters) ? Verdict.SAME : Verdict.OTHER);
+            verdicts.put(peer,
+                    own.equals(voters) || (voters == null && isOlder)
+                            ? Verdict.SAME
+                            : Verdict.OTHER);
         }
         if (wasAskedAgain) {
             inbox.post(new GroupEvent.ReportChanged());
@@ -62,7 +69,7 @@ public final class FirstEntries {
                 : List.of();
     }
 
-    /** Returns {@code append}, which continues a log without entries, as the core must get it; null if the leader must send it again. */
+    /** Returns {@code append}, which has the first entries of the log, as the core must get it; null if the leader must send it again. */
     public @Nullable Message admit(Message.AppendRequest append) {
         boolean hasAnswer = right.hasAnswerOf(append.from());
         Verdict verdict = verdicts.get(append.from());
@@ -82,16 +89,16 @@ public final class FirstEntries {
         return null;
     }
 
-    /** Takes a leader's snapshot that has no entries either. If the log already ends there, the core ignores it, so the members must be equal. */
-    public void offered(Snapshot snapshot, EntryId last) {
-        if (!snapshot.id().equals(last) || !group.status().membership().isKnown()
+    /** Takes a leader's snapshot that has no entries either. If the log already begins there, the core ignores it, so the members must be equal. */
+    public void offered(Snapshot snapshot) {
+        if (snapshot.index() != group.status().membership().index()
                 || snapshot.confState().isEquivalentTo(group.status().confState())) {
             isConfirmed = true;
             return;
         }
         inbox.fail(new IllegalStateException(("group %s has begun with the voters %s, but this"
-                + " member's configuration names %s: destroy the group on this host, and start it"
-                + " with GroupStart.JOIN and an empty state. If this member's list is the right one, retry the creation on all founders")
+                + " member's configuration names %s. If the others commit writes, destroy the group on this host, and start it"
+                + " with GroupStart.JOIN and an empty state. Otherwise retry the creation on all founders")
                 .formatted(group.id(),
                         snapshot.confState().voters(), group.status().confState().voters())));
     }

@@ -156,7 +156,7 @@ public final class LossCheck {
             }
         });
         forEach(answer.promises(), (group, promise) -> group.firstEntries().peerNames(peer,
-                answer.electorates().get(group.id())));
+                answer.electorates().get(group.id()), ledger.lacksBindings(peer)));
         if (witnesses.counts(peer, answer)) {
             RecoveryAnswer proof = witnesses.isExcused(peer) ? withoutPromises(answer) : answer;
             forEach(answer.promises(), (group, promise) -> {
