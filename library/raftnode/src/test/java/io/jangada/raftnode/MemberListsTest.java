@@ -59,17 +59,39 @@ class MemberListsTest {
         assertThat(hosts.node(1, group).status().confState().voters()).containsExactly(1L, 2L, 3L);
     }
 
+    /** Only the later founder sees the other list, and either one may campaign. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void foundersWithDifferentListsElectNobody(long candidate) throws IOException {
+        cluster.loses = parcel -> parcel.from() != candidate
+                && parcel.message().filter(Message.PreVoteRequest.class::isInstance).isPresent();
+        hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 4));
+        hosts.pause();
+        hosts.start(2, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.pause();
+
+        assertThat(hosts.node(candidate, 2).status().last().index()).isOne();
+        assertThat(hosts.node(2, 2).details().problems().getFirst().explanation())
+                .contains("[1, 2, 3]", "[1, 2, 4]", "retry the creation");
+    }
+
+    /** Member 4 has the same wrong list, and gets no entry. The true founders first fail to elect anybody in that term. */
     @Test
     void founderThatHasLedWithAnotherListTakesTheNextLeaders() throws IOException {
         cluster.loses = parcel -> parcel.message()
                 .filter(message -> message instanceof Message.AppendRequest
-                        || (parcel.from() == 2 && message instanceof Message.PreVoteRequest))
+                        || (parcel.from() == 4 && message instanceof Message.PreVoteRequest))
                 .isPresent();
+        hosts.open(4);
         hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 4));
+        hosts.start(4, Hosts.config(2, GroupStart.NEW, 1, 2, 4));
+        cluster.await(() -> hosts.node(1, 2).status().last().index() > 1, "its own entry");
+        hosts.crash(4);
+        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1 || parcel.message()
+                .filter(message -> message instanceof Message.VoteRequest
+                        && message.term() <= hosts.node(1, 2).status().term())
+                .isPresent();
         hosts.start(2, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
-        hosts.pause();
-        assertThat(hosts.node(1, 2).status().last().index()).isGreaterThan(1);
-        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1;
         hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
         hosts.lead(2, 2);
         hosts.write(2, 2, "true");
@@ -100,12 +122,12 @@ class MemberListsTest {
         }
     }
 
-    /** The leader can commit nothing without this founder, so its snapshot has no entries. */
+    /** The leader has no command yet, so its snapshot has no entries. */
     @Test
-    void neededFounderWithAnotherListStopsAndCanJoin() throws IOException {
-        cluster.loses = parcel -> parcel.from() == 1
-                && parcel.message().filter(Message.PreVoteRequest.class::isInstance).isPresent();
+    void founderWithAnotherListStopsAndCanJoin() throws IOException {
         hosts.start(2, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.pause();
         hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 4));
         hosts.pause();
         assertThat(hosts.node(1, 2).details().problems().getFirst().explanation())
@@ -113,7 +135,6 @@ class MemberListsTest {
 
         hosts.destroy(2, 1);
         hosts.start(1, Hosts.config(2, GroupStart.JOIN, 1, 2));
-        hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
 
         hosts.awaitVote(1, 2);
     }

@@ -182,7 +182,8 @@ class RecoverySpecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BindingLiveness", "Witness", "StrayLogs", "FirstEntries", "Promotion"})
+    @ValueSource(strings = {"BindingLiveness", "Witness", "StrayLogs", "FirstEntries", "FirstVotes",
+        "Promotion"})
     void repairKeepsItsPromises(String name) throws Exception {
         assertThat(check(name, model(name + ".cfg"))).contains(HOLDS);
     }
@@ -240,6 +241,8 @@ class RecoverySpecTest {
             FirstEntries; own;         TheVotersAgree is violated
             FirstEntries; named;       TheVotersAgree is violated
             FirstEntries; answer;      TheVotersAgree is violated
+            FirstVotes;   voter;       VotesStayWithinOneList is violated
+            FirstVotes;   candidate;   VotesStayWithinOneList is violated
             Promotion;    leader;      AddLearnerCostsNoVote is violated
             Promotion;    recheck;     AddLearnerCostsNoVote is violated
             Promotion;    rounds;      Temporal properties were violated

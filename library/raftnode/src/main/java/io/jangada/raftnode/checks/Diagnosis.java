@@ -165,10 +165,11 @@ public final class Diagnosis implements GroupPart {
                     "the member waits until the group adds it, and sends it a snapshot"));
         } else if (status.leader() == 0) {
             problems.add(new Problem(GroupProblem.NO_LEADER,
-                    status.isMajority(voter -> !missing.contains(voter))
-                            ? "the member knows no leader, although it reaches a majority of the hosts"
-                            : "no majority: the voters " + Comparisons.hex(missing)
-                                    + " are unreachable, stopped, or unable to vote"));
+                    recovery.firstEntries().explainOtherList().orElse(
+                            status.isMajority(voter -> !missing.contains(voter))
+                                    ? "the member knows no leader, although it reaches a majority of the hosts"
+                                    : "no majority: the voters " + Comparisons.hex(missing)
+                                            + " are unreachable, stopped, or unable to vote")));
         }
     }
 

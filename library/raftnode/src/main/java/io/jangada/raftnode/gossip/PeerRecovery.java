@@ -236,7 +236,7 @@ public final class PeerRecovery {
             return null;
         }
         if (ledger.isRefused(peer) || isForFormerSelf(group, message)
-                || mayBeDisowned(group)) {
+                || mayBeDisowned(group) || isVoteAcrossLists(group, message)) {
             return null;
         }
         /* The answers so far may all be from former members. This peer may be the only one that knows of a loss. */
@@ -252,6 +252,17 @@ public final class PeerRecovery {
         return message instanceof Message.VoteResponse vote
                 ? new Message.VoteResponse(peer, vote.to(), vote.term(), false, vote.committed())
                 : null;
+    }
+
+    /* The majorities of two lists need not overlap. A peer with a committed entry has the group's list. */
+    private boolean isVoteAcrossLists(Recovery group, Message message) {
+        return (message instanceof Message.PreVoteRequest
+                || message instanceof Message.PreVoteResponse
+                || message instanceof Message.VoteRequest
+                || message instanceof Message.VoteResponse)
+                && group.firstEntries().hasOtherList(message.from())
+                && !Generations
+                        .isPastStart(ledger.lastReport(message.from(), group.id()).durable());
     }
 
     /* The next report of the refused peer tells. */

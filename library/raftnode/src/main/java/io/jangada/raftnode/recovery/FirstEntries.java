@@ -10,13 +10,16 @@ import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a log without committed entries may take a leader's entries. Such a log has its members from the configuration, and its first index
  * matches the leader's whatever that list says. So the member asks for a snapshot, which has the true members, if it has lost data or its
- * leader does not name the same members at the same index. Thread-safe: a concurrent map, and a flag that only rises.
+ * leader does not name the same members at the same index. Thread-safe: concurrent maps, and a flag that only rises.
  */
 public final class FirstEntries {
     /** What a peer's answers say about this member's list. Without a verdict, none has named voters of this generation. */
@@ -28,6 +31,8 @@ public final class FirstEntries {
     private final Inbox inbox;
     private final VotingRight right;
     private final Map<Long, Verdict> verdicts = new ConcurrentHashMap<>();
+    /** By peer, the other founders that it has named. */
+    private final Map<Long, Electorate> otherLists = new ConcurrentHashMap<>();
     /** Written and read by the network's threads. */
     private volatile boolean isConfirmed;
 
@@ -45,6 +50,11 @@ public final class FirstEntries {
     void peerNames(long peer, @Nullable Electorate voters, boolean isOlder) {
         Electorate own = group.status().electorate();
         boolean wasAskedAgain = asks(peer);
+        if (voters != null && voters.index() == own.index() && !voters.equals(own)) {
+            otherLists.put(peer, voters);
+        } else {
+            otherLists.remove(peer);
+        }
         // Voters from before the beginning of the log are an earlier generation's.
         if (wasAskedAgain || (voters != null && voters.index() >= own.index())) {
             verdicts.put(peer,
@@ -55,6 +65,22 @@ public final class FirstEntries {
         if (wasAskedAgain) {
             inbox.post(new GroupEvent.ReportChanged());
         }
+    }
+
+    /** Whether {@code peer} has founded the group with other members than this member still has (docs/spec/FirstVotes.tla). */
+    public boolean hasOtherList(long peer) {
+        Electorate other = otherLists.get(peer);
+        return other != null && other.index() == group.status().electorate().index();
+    }
+
+    /** Explains why this founder exchanges no votes with a peer. */
+    public Optional<String> explainOtherList() {
+        return new TreeMap<>(otherLists).entrySet().stream()
+                .filter(other -> hasOtherList(other.getKey())).findFirst()
+                .map(other -> ("member %x has begun the group with the voters %s, and this member with %s, so they do not vote for each other."
+                        + " If the group has never had a leader, retry the creation on all founders, with one list")
+                        .formatted(other.getKey(), new TreeSet<>(other.getValue().voters()),
+                                group.status().confState().voters()));
     }
 
     /** Whether this member needs another answer of {@code peer}. */
