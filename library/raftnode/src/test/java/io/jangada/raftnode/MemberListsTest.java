@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Message;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,7 +73,31 @@ class MemberListsTest {
 
         assertThat(hosts.node(candidate, 2).status().last().index()).isOne();
         assertThat(hosts.node(2, 2).details().problems().getFirst().explanation())
-                .contains("[1, 2, 3]", "[1, 2, 4]", "retry the creation");
+                .contains("[1, 2, 3]", "[1, 2, 4]", "generation 1");
+
+        hosts.destroy(2, 1, 2);
+        for (long id : List.of(1L, 2L)) {
+            assertThat(hosts.host(id).create(Hosts.config(2, GroupStart.NEW, 1, 2, 3), 1)).isTrue();
+            hosts.startStored(id);
+        }
+        hosts.write(1, 2, "retried");
+    }
+
+    @Test
+    void founderWithAnotherListHelpsToElectAMemberThatHasCommitted() throws IOException {
+        hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 4));
+        hosts.start(2, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.pause();
+        hosts.crash(1);
+        hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.write(2, 2, "committed");
+        hosts.crash(3);
+        hosts.pause();
+
+        hosts.open(1);
+        hosts.startStored(1);
+
+        hosts.awaitLines(1, 2, "committed");
     }
 
     /** Member 4 has the same wrong list, and gets no entry. The true founders first fail to elect anybody in that term. */

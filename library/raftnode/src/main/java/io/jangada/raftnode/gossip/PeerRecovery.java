@@ -2,6 +2,7 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raft.BasicStatus;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.Member;
@@ -46,6 +47,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -100,11 +102,15 @@ public final class PeerRecovery {
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
                         && Generations.isEmptyStart(core.get().last()));
+        LongPredicate isCommitKnown = peer -> Generations
+                .isPastStart(ledger.lastReport(peer, group.id()).durable())
+                || Generations.isPastStart(
+                        new EntryId(group.status().term(), core.get().hardState().commit()));
         return new Recovery(group, inbox, atOnce, fence, storage, right,
                 new Acknowledgements(bindings, ledger::lacksBindings),
                 new Rejoin(group, effects, bindings,
                         new OlderRepair(group, effects, bindings, ledger)),
-                bindings, new FirstEntries(group, inbox, right), fileWork, effects);
+                bindings, new FirstEntries(group, inbox, right, isCommitKnown), fileWork, effects);
     }
 
     /** Counts a start of a group. Any thread. */
@@ -236,7 +242,10 @@ public final class PeerRecovery {
             return null;
         }
         if (ledger.isRefused(peer) || isForFormerSelf(group, message)
-                || mayBeDisowned(group) || isVoteAcrossLists(group, message)) {
+                || mayBeDisowned(group)) {
+            return null;
+        }
+        if (isVoteAcrossLists(group, message)) {
             return null;
         }
         /* The answers so far may all be from former members. This peer may be the only one that knows of a loss. */
@@ -254,15 +263,13 @@ public final class PeerRecovery {
                 : null;
     }
 
-    /* The majorities of two lists need not overlap. A peer with a committed entry has the group's list. */
-    private boolean isVoteAcrossLists(Recovery group, Message message) {
+    /* The majorities of two lists need not overlap. */
+    private static boolean isVoteAcrossLists(Recovery group, Message message) {
         return (message instanceof Message.PreVoteRequest
                 || message instanceof Message.PreVoteResponse
                 || message instanceof Message.VoteRequest
                 || message instanceof Message.VoteResponse)
-                && group.firstEntries().hasOtherList(message.from())
-                && !Generations
-                        .isPastStart(ledger.lastReport(message.from(), group.id()).durable());
+                && group.firstEntries().hasOtherList(message.from());
     }
 
     /* The next report of the refused peer tells. */

@@ -5,6 +5,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.protocol.internal.Electorate;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +32,16 @@ public final class FirstEntries {
     private final Group group;
     private final Inbox inbox;
     private final VotingRight right;
+    private final LongPredicate isCommitKnown;
     private final Map<Long, Verdict> verdicts = new ConcurrentHashMap<>();
     /** By peer, the other founders that it has named. */
     private final Map<Long, Electorate> otherLists = new ConcurrentHashMap<>();
     /** Written and read by the network's threads. */
     private volatile boolean isConfirmed;
 
-    public FirstEntries(Group group, Inbox inbox, VotingRight right) {
+    /** @param isCommitKnown whether this member or the given peer has a committed entry; thread-safe */
+    public FirstEntries(Group group, Inbox inbox, VotingRight right, LongPredicate isCommitKnown) {
+        this.isCommitKnown = isCommitKnown;
         this.group = group;
         this.inbox = inbox;
         this.right = right;
@@ -67,20 +72,25 @@ public final class FirstEntries {
         }
     }
 
-    /** Whether {@code peer} has founded the group with other members than this member still has (docs/spec/FirstVotes.tla). */
+    /** Whether {@code peer} has founded the group with other members than this member, and no commit has decided that (docs/spec/FirstVotes.tla). */
     public boolean hasOtherList(long peer) {
-        Electorate other = otherLists.get(peer);
-        return other != null && other.index() == group.status().electorate().index();
+        return otherLists.containsKey(peer) && !isCommitKnown.test(peer);
     }
 
     /** Explains why this founder exchanges no votes with a peer. */
     public Optional<String> explainOtherList() {
         return new TreeMap<>(otherLists).entrySet().stream()
                 .filter(other -> hasOtherList(other.getKey())).findFirst()
-                .map(other -> ("member %x has begun the group with the voters %s, and this member with %s, so they do not vote for each other."
-                        + " If the group has never had a leader, retry the creation on all founders, with one list")
+                .map(other -> ("member %x has begun the group with the voters %s, and this member with %s, so they do not vote for each other. "
+                        + adviceWithoutLeader())
                         .formatted(other.getKey(), new TreeSet<>(other.getValue().voters()),
                                 group.status().confState().voters()));
+    }
+
+    /* A plain retry would begin the next generation only on the founders whose list has changed. */
+    private String adviceWithoutLeader() {
+        return "If the group has never taken a write, destroy it on each founder, call RaftHost.create with one list and generation "
+                + (Generations.of(group.status().term()) + 1) + " there, and start it";
     }
 
     /** Whether this member needs another answer of {@code peer}. */
@@ -124,7 +134,7 @@ public final class FirstEntries {
         }
         inbox.fail(new IllegalStateException(("group %s has begun with the voters %s, but this"
                 + " member's configuration names %s. If the others commit writes, destroy the group on this host, and start it"
-                + " with GroupStart.JOIN and an empty state. Otherwise retry the creation on all founders")
+                + " with GroupStart.JOIN and an empty state.  " + adviceWithoutLeader())
                 .formatted(group.id(),
                         snapshot.confState().voters(), group.status().confState().voters())));
     }
