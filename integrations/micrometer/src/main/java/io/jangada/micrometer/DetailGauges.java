@@ -26,7 +26,8 @@ final class DetailGauges implements RaftObserver {
     private static final List<String> KINDS = List.of(GroupProblem.FAILED, GroupProblem.STOPPED,
             GroupProblem.REMOVED, GroupProblem.NO_STATE, GroupProblem.NO_LEADER,
             GroupProblem.LOST_DATA, GroupProblem.DISK_FULL, GroupProblem.DISK_HANGS,
-            GroupProblem.LOG_UNREADABLE,
+            GroupProblem.LOG_UNREADABLE, GroupProblem.DISK_LOW, GroupProblem.SAVE_FAILED,
+            GroupProblem.OUTNUMBERED,
             GroupProblem.APPLY_HANGS, GroupProblem.APPLY_BLOCKED, GroupProblem.MEMBERS_DIFFER);
 
     private final MeterRegistry registry;

@@ -2,7 +2,10 @@
 package io.jangada.raftnode;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.EntryId;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * A state that saves itself into a directory, and loads itself from one. {@link DirectoryStateMachine} does the rest: the state needs no
@@ -23,8 +26,17 @@ public interface DirectoryState<R> {
     R apply(Bytes command) throws Exception;
 
     /**
+     * Names the log entry of the command that {@link #apply} gets next. It is the same on all members and in each replay. The indexes rise,
+     * with gaps. By default, this does nothing.
+     */
+    default void beforeApply(EntryId entry) {}
+
+    /**
      * Writes the whole state into {@code directory}, which exists and is empty. This may take minutes; this member's commands and queries
      * wait meanwhile. After an exception, the host {@linkplain RaftObserver#snapshotFailed reports} it, keeps the log, and retries.
+     *
+     * <p><b>All files must be complete when you return</b>; otherwise implement {@link #saveAsync}. The host refuses a save that it sees
+     * grow afterwards, and one that has {@linkplain #maySaveNothing written nothing}.
      *
      * <p>The directory may get subdirectories and hard links, but no symbolic links. You may later append to a linked file or delete it, but
      * not overwrite or truncate it. The host keeps only names and contents, and must be allowed to open the files for writing.
@@ -32,12 +44,46 @@ public interface DirectoryState<R> {
     void save(Path directory) throws Exception;
 
     /**
+     * Like {@link #save}, but another thread may write the files until the result is done. The host calls only this method, which by default
+     * calls {@code save}.
+     *
+     * <p><b>Capture the state before you return</b>, because commands and queries then go on. Also link each file that they append to: a
+     * linked file counts with its size at that moment. The next save, a load, a stop and a close wait for the result, so it must not
+     * depend on the group. A result that fails or is cancelled fails the save.
+     */
+    default Future<?> saveAsync(Path directory) throws Exception {
+        save(directory);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Whether a save of the present state may have no bytes; by default not. Such a save looks like one that is still being written. So
+     * without this consent, the host keeps the log, and reports {@link GroupProblem#SAVE_FAILED}. The host asks before each save. It needs no
+     * consent before the first command.
+     */
+    default boolean maySaveNothing() {
+        return false;
+    }
+
+    /**
      * Replaces the whole state with the one that {@link #save} wrote on some member. <b>An empty directory stands for the state before the
      * first command</b>: drop all data then. A crash may have interrupted any earlier call. An exception stops the group on this member.
      *
-     * @param directory a verified copy: you may move, link or change it and its files. The host deletes what remains when you return
+     * @param directory a verified copy: you may move, link or change it and its files, but not write to a file that
+     *     {@link #neverChanges}. The host deletes what remains when you return
      */
     void load(Path directory) throws Exception;
+
+    /**
+     * Whether the state never writes to {@code file} after a load; by default it may. {@link #load} then gets a hard link instead of a copy,
+     * and may still move, link or delete it. <b>A write to such a file corrupts the last save.</b> Any thread may call this at any time, so
+     * the result must depend only on the path.
+     *
+     * @param file relative to the directory of a save
+     */
+    default boolean neverChanges(Path file) {
+        return false;
+    }
 
     /**
      * Whether equal states always save the same names and bytes; by default they do not. Only then do members {@linkplain

@@ -7,7 +7,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.loops.Interrupts;
+import io.jangada.raftnode.snapshots.TreeStream;
 import io.jangada.raftnode.snapshots.WorkingState;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,23 +30,24 @@ import java.util.function.BiConsumer;
  */
 public final class DirectoryStateMachine<R> implements StagedStateMachine<R> {
     private final DirectoryState<R> state;
-    private final WorkingState working;
+    private final WorkingState<R> working;
     private AppliedState at = AppliedState.NONE;
 
     /** A state machine for {@code state}, for one group on one host. The host replaces whatever data the state has. */
     public DirectoryStateMachine(DirectoryState<R> state) {
         this.state = requireNonNull(state, "state");
-        working = new WorkingState(state);
+        working = new WorkingState<>(state);
     }
 
     /**
-     * Turns existing data into the {@linkplain RaftHost#create(GroupConfig, int, StateWriter) first state} of a group.
+     * Turns existing data into the {@linkplain RaftHost#create(GroupConfig, int, StateWriter) first state} of a group. Create that
+     * group with one member, and add the others: they then get exactly this data.
      *
-     * @param directory has files as {@link DirectoryState#save} writes them; the host copies them
+     * @param directory has files as {@link DirectoryState#save} writes them; the host only reads them, and they must not change meanwhile
      */
     public static StateWriter firstState(Path directory) {
         requireNonNull(directory, "directory");
-        return out -> WorkingState.writeAsStream(directory, out);
+        return out -> TreeStream.writeDirectory(directory, out);
     }
 
     @Override
@@ -79,26 +80,18 @@ public final class DirectoryStateMachine<R> implements StagedStateMachine<R> {
 
     @Override
     public R stage(Command command) throws IOException {
-        try {
-            return state.apply(command.data());
-        } catch (IOException | RuntimeException own) {
-            throw own;
-        } catch (Exception own) {
-            throw new IOException(own);
-        } finally {
-            Interrupts.clear();
-        }
+        return working.apply(command);
     }
 
     @Override
     public void commit(EntryId last, Map<Bytes, Bytes> putRows, Set<Bytes> deletedRows) {
-        working.changeRows(putRows, deletedRows);
+        working.sessions().change(putRows, deletedRows);
         at = new AppliedState(last, at.confState());
     }
 
     @Override
     public void readSessionRows(BiConsumer<Bytes, Bytes> rows) {
-        working.readRows(rows);
+        working.sessions().read(rows);
     }
 
     @Override

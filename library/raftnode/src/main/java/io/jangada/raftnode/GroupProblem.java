@@ -19,6 +19,10 @@ public interface GroupProblem {
     String LOST_DATA = "lost-data";
     /** This member refuses commands, because its disk or those of too many others are full. */
     String DISK_FULL = "disk-full";
+    /** This member lacks the free space to restart, to save, or to take its leader's snapshot. The explanation has the bytes that it needs. */
+    String DISK_LOW = "disk-low";
+    /** A {@link DirectoryState} has failed to save, so the log grows. Or its last save is unusable, so the member could not restart. */
+    String SAVE_FAILED = "save-failed";
     /** This host's log waits for its disk. */
     String DISK_HANGS = "disk-hangs";
     /** This host cannot read entries of the group. It deletes nothing, so its log grows beyond the limit. */
@@ -27,7 +31,7 @@ public interface GroupProblem {
     String APPLY_HANGS = "apply-hangs";
     /** Committed entries wait, because all apply threads of this host are busy. */
     String APPLY_BLOCKED = "apply-blocked";
-    /** A comparison by this member has found different states, and no later one has cleared those members. */
+    /** A comparison by this member has found different states, and no later one has cleared those members. Or the founders got different first states. */
     String MEMBERS_DIFFER = "members-differ";
     /** A quorum cannot rely on a voter. Only a client's survey of the hosts reports this. */
     String VOTER_MISSING = "voter-missing";

@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
@@ -128,14 +130,125 @@ class DirectoryFaultsTest {
             MemoryDisk before = peer.memory().copy();
             Path manifest = Path.of(peer.saves().getFirst() + ".manifest");
             peer.memory().vanish(manifest);
-            for (int start = 0; start < 8; start++) { // Each one raises the number of the empty save.
-                peer.restart();
-            }
+            peer.restart();
+            peer.restart();
 
             peer.memory().putBack(manifest, before);
             peer.restart();
 
             assertThat(peer.state.lines()).containsExactly("a");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "the empty one", "an older one"})
+    void membersWithoutTheirSavesKeepTheirOwnFilesUntilALeaderSendsOne(String left)
+            throws IOException {
+        try (var group = new DirectoryGroup(home, 3, FileDisk::new)) {
+            if (left.equals("the empty one")) {
+                copySaves(group);
+            }
+            group.write("a");
+            group.assertAllHave("a");
+            group.peers.forEach(Peer::save);
+            if (left.equals("an older one")) {
+                copySaves(group);
+            }
+            group.write("b");
+            group.assertAllHave("a", "b");
+            group.peers.forEach(Peer::save);
+            group.pass(1);
+            group.peers.forEach(Peer::stop);
+            for (Peer peer : group.peers) {
+                exchangeSaves(peer);
+                peer.open().start();
+            }
+
+            group.assertAllHave("a", "b");
+            assertThat(group.peers)
+                    .allSatisfy(peer -> assertThat(peer.problems(GroupProblem.SAVE_FAILED))
+                            .contains("put the save back"));
+
+            for (Peer peer : group.peers.subList(0, 2)) {
+                peer.stop();
+                exchangeSaves(peer);
+                peer.open().start();
+            }
+            group.write("c");
+            group.assertAllHave("a", "b", "c");
+            assertThat(group.peers.getLast().node().details().problems()).isEmpty();
+        }
+    }
+
+    private static void copySaves(DirectoryGroup group) throws IOException {
+        for (Peer peer : group.peers) {
+            Path snap = peer.directory().resolve("snap");
+            try (Stream<Path> files = Files.walk(snap)) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, snap.resolveSibling("other").resolve(snap.relativize(file)));
+                }
+            }
+        }
+    }
+
+    private static void exchangeSaves(Peer peer) throws IOException {
+        Path snap = peer.directory().resolve("snap");
+        Path aside = Files.move(snap, snap.resolveSibling("aside"));
+        Files.move(Files.createDirectories(snap.resolveSibling("other")), snap);
+        Files.move(aside, snap.resolveSibling("other"));
+    }
+
+    @Test
+    void anOnlyVoterWithoutItsSaveNamesTheDirectory() throws IOException {
+        try (var group = new DirectoryGroup(home, 1, FileDisk::new)) {
+            Peer only = group.leader();
+            group.write("a");
+            only.save();
+            group.write("b");
+            only.stop();
+            exchangeSaves(only);
+
+            assertThatThrownBy(only::restart)
+                    .hasMessageContainingAll("no save in", "0001.saves", "put back")
+                    .hasMessageNotContaining("[]");
+            assertThat(only.state.lines()).containsExactly("a", "b");
+        }
+    }
+
+    @Test
+    void aHostWithAnEmptyDiskThatJoinsKeepsTheStatesFiles() throws IOException {
+        try (var group = new DirectoryGroup(home, 3, FileDisk::new)) {
+            Peer wiped = group.leader();
+            group.write("a");
+            group.peers.forEach(Peer::stop);
+            Files.move(wiped.directory(), home.resolve("lost"));
+            wiped.start = GroupStart.JOIN;
+            wiped.restart();
+            group.pass(5);
+
+            assertThat(wiped.state.lines()).containsExactly("a");
+        }
+    }
+
+    @Test
+    void aRunningMemberReportsAnOverwrittenLink() throws IOException {
+        try (var group = new DirectoryGroup(home, 1, FileDisk::new)) {
+            Peer only = group.leader();
+            group.write("a");
+            only.save();
+            group.write("b");
+            group.pass(11);
+            assertThat(only.node().details().problems()).isEmpty();
+
+            Files.setLastModifiedTime(Files.writeString(only.state.file, "A\nb\n"),
+                    FileTime.fromMillis(0));
+            group.pass(11);
+            assertThat(only.problems(GroupProblem.SAVE_FAILED)).contains("cannot restart",
+                    LineFile.NAME, "takeSnapshot");
+
+            only.save();
+            group.pass(1);
+            assertThat(only.node().details().problems()).isEmpty();
         }
     }
 

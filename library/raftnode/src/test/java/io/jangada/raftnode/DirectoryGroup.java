@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Members with sessions around a {@link LineFile}, in virtual time, on real disks or on disks in memory. */
@@ -182,6 +183,12 @@ final class DirectoryGroup implements AutoCloseable {
         List<Path> saves() throws IOException {
             Path root = directory().resolve("snap/0000000000000001.saves");
             return disk.listDirectories(root).stream().map(root::resolve).toList();
+        }
+
+        /** The explanations of the problems of one kind. */
+        String problems(String kind) {
+            return node().details().problems().stream().filter(one -> one.kind().equals(kind))
+                    .map(GroupProblem::explanation).collect(Collectors.joining("\n"));
         }
 
         MemoryDisk memory() {

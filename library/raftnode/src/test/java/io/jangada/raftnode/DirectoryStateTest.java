@@ -96,11 +96,17 @@ class DirectoryStateTest {
     void aMemberWithoutHardLinksGetsAStream() throws IOException {
         try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
             Peer lagging = group.leaveBehind("a");
-            lagging.memory().faults((call, path) -> call == DiskCall.CREATE && path.endsWith("link")
-                    ? Optional.of(new DiskFault(DiskError.EPERM, DiskFault.Done.NOTHING))
-                    : Optional.empty());
+            Set<Path> created = new HashSet<>();
+            lagging.memory().faults((call,
+                    path) -> call == DiskCall.CREATE && created.add(path) && path.endsWith("link")
+                            ? Optional.of(new DiskFault(DiskError.EPERM, DiskFault.Done.NOTHING))
+                            : Optional.empty());
+
             group.assertAllHave("a");
-            assertThat(lagging.disk.list(lagging.directory().resolve("snap"))).hasSize(1);
+
+            Path streams = lagging.directory().resolve("snap");
+            assertThat(created).map(Path::getParent).contains(streams);
+            assertThat(lagging.disk.list(streams)).as("streams beside the save").isEmpty();
         }
     }
 
@@ -166,6 +172,21 @@ class DirectoryStateTest {
             assertThatThrownBy(() -> only.host().start(only.config(3).build(), machine))
                     .hasMessageContaining("one for each group");
             assertThat(state.lines()).containsExactly("a", "b");
+        }
+    }
+
+    @Test
+    void applyKnowsTheSameEntryOnEachMemberAndInAReplay() throws IOException {
+        try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
+            Peer leader = group.leader();
+            group.write("a");
+            EntryId entry = leader.node().status().last();
+            group.assertAllHave("a");
+            leader.restart();
+            group.assertAllHave("a");
+
+            assertThat(group.peers).flatMap(peer -> peer.state.entries).containsOnly(entry)
+                    .hasSize(4);
         }
     }
 

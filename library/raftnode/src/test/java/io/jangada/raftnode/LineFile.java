@@ -4,12 +4,16 @@ package io.jangada.raftnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.EntryId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /** Lines in a file that only grows. A save links that file, and a load moves it. So a command that is applied twice shows. */
 final class LineFile implements DirectoryState<Integer> {
@@ -21,6 +25,13 @@ final class LineFile implements DirectoryState<Integer> {
 
     final Path file;
     Hook afterSave = ignored -> {};
+    Hook beforeLoad = ignored -> {};
+    /** The result of each save. */
+    Future<?> saved = CompletableFuture.completedFuture(null);
+    /** Whether an empty state saves no file, and whether it says so. */
+    boolean skipsEmptyFile;
+    boolean maySaveNothing;
+    final List<EntryId> entries = new ArrayList<>();
     int saveCount;
     boolean isComparable;
 
@@ -31,6 +42,10 @@ final class LineFile implements DirectoryState<Integer> {
     @Override
     public Integer apply(Bytes command) throws IOException {
         Files.writeString(file, command.toUtf8() + "\n", StandardOpenOption.APPEND);
+        if (command.toUtf8().equals("clear")) {
+            Files.delete(file);
+            Files.createFile(file);
+        }
         if (command.toUtf8().equals("fail")) {
             throw new IOException("as asked");
         }
@@ -40,8 +55,31 @@ final class LineFile implements DirectoryState<Integer> {
     @Override
     public void save(Path directory) throws Exception {
         saveCount++;
-        link(directory);
+        if (!skipsEmptyFile || !lines().isEmpty()) {
+            link(directory);
+        }
         afterSave.run(directory);
+    }
+
+    @Override
+    public Future<?> saveAsync(Path directory) throws Exception {
+        save(directory);
+        return saved;
+    }
+
+    @Override
+    public boolean maySaveNothing() {
+        return maySaveNothing;
+    }
+
+    @Override
+    public boolean neverChanges(Path path) {
+        return path.toString().endsWith(".table");
+    }
+
+    @Override
+    public void beforeApply(EntryId entry) {
+        entries.add(entry);
     }
 
     void link(Path directory) throws IOException {
@@ -50,7 +88,8 @@ final class LineFile implements DirectoryState<Integer> {
     }
 
     @Override
-    public void load(Path directory) throws IOException {
+    public void load(Path directory) throws Exception {
+        beforeLoad.run(directory);
         Files.deleteIfExists(file);
         if (Files.exists(directory.resolve(NAME))) {
             assertThat(directory.resolve(NAME).resolveSibling("empty")).isEmptyDirectory();

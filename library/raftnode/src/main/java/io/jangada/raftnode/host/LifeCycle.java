@@ -24,6 +24,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +138,8 @@ public final class LifeCycle {
         EntryId first = state == null
                 ? Generations.emptyStart(generation)
                 : Generations.stateStart(generation);
-        return locked(group, () -> {
+        OptionalLong parent = state == null ? OptionalLong.empty() : applyingGroup();
+        boolean isCreated = locked(group, () -> {
             StoredGroup stored = data.stored(group);
             if (hasReached(stored, generation) || (groups.runs(group) && stored.lastIndex() == 0)) {
                 return false;
@@ -155,28 +157,39 @@ public final class LifeCycle {
                 return false;
             }
             makeRoom(stored);
-            Runnable checkForLoss = lossCheck(group, state);
+            Runnable checkForLoss = () -> parent.ifPresentOrElse(
+                    id -> host.lossScope.split(id, group), () -> host.lossScope.begin(group));
             checkForLoss.run();
             saveAddresses(config);
-            data.begin(config, first, state);
+            // The members of a split derive their states from one log, perhaps as different bytes.
+            data.begin(config, first,
+                    state != null && parent.isEmpty() && config.members().size() > 1
+                            ? host.snapshots.firstState(group).recording(state, first.term())
+                            : state);
             checkForLoss.run(); // A large state takes long, and the host may have found a loss meanwhile.
             if (config.start() == GroupStart.NEW) {
                 host.peers.expect(group);
             }
             return true;
         });
+        if (!isCreated && state != null && parent.isEmpty()) {
+            maybeWarnOfUnusedState(data.stored(group), first);
+        }
+        return isCreated;
     }
 
     /* A group is the child of a split if a state machine gives it a state while it applies a command. */
-    private Runnable lossCheck(long group, @Nullable StateWriter state) {
-        if (state != null) {
-            for (RunningNode<?> parent : groups.all()) {
-                if (parent.applier.isApplyingOnThisThread()) {
-                    return () -> host.lossScope.split(parent.group().id(), group);
-                }
-            }
+    private OptionalLong applyingGroup() {
+        return groups.all().stream().filter(node -> node.applier.isApplyingOnThisThread())
+                .mapToLong(node -> node.group().id()).findFirst();
+    }
+
+    private void maybeWarnOfUnusedState(StoredGroup stored, EntryId first) {
+        if (Generations.range(stored.hardState().term()) < Generations.range(first.term())) {
+            LOGGER.log(host.bursts.of(Level.WARNING, "the first state is not used", stored.group()),
+                    "the first state is not used, because the group has started here without one: use another group number, or"
+                            + " another directory for the host group=" + stored.group());
         }
-        return () -> host.lossScope.begin(group);
     }
 
     public boolean declareNew(long group) throws IOException {

@@ -40,6 +40,7 @@ import io.jangada.raftnode.recovery.MemberRecord;
 import io.jangada.raftnode.recovery.PromiseLedger;
 import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.recovery.StrayLogs;
+import io.jangada.raftnode.snapshots.SaveWatch;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.SnapshotSlots;
 import io.jangada.raftnode.snapshots.Snapshots;
@@ -164,6 +165,7 @@ public final class OpenHost {
         logMemory = new LogMemory(LOGS_BYTES_MAX, groups::count);
         snapshots = new SnapshotDirectory(store, from.disk(), from.clusterId(), fileWork);
         sharedSnapshots = new Snapshots.Shared(snapshots, new SnapshotSlots(nodeLoop, clock),
+                new SaveWatch(snapshots),
                 network, nodeLoop, from.loops().background());
 
         var book = new AddressBook(memberId, network,
@@ -232,7 +234,8 @@ public final class OpenHost {
             transport.network().start(new PeerMessageHandler(host));
             host.introductions.start();
             new SlowDisk(host.writer::forcingNanos, host::diskSlow).watch(nodeLoop);
-            new Watchdog(nodeLoop, host.writer.stalls(), host.applyPool, host.peers,
+            new Watchdog(nodeLoop, host.sharedSnapshots.watch(), host.writer.stalls(),
+                    host.applyPool, host.peers,
                     host.introductions, host.groups).watch();
             opened = true;
             return host;

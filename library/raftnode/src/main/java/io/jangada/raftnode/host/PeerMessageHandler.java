@@ -8,6 +8,7 @@ import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Roster;
+import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.gossip.RecoveryNotices;
 import io.jangada.raftnode.gossip.RemovalNotices;
 import io.jangada.raftnode.protocol.internal.ChangeAnswer;
@@ -82,7 +83,9 @@ final class PeerMessageHandler implements NetworkListener {
             case PeerMessage.Answer answer -> host.questions.receive(from, answer);
             case PeerMessage.ChecksumWanted asked -> {
                 CompletableFuture<?> unusedEnd = group(asked.group()).map(
-                        node -> node.comparisons.answer(asked.index(), asked.programVersion()))
+                        node -> asked.index() == FirstStates.INDEX
+                                ? CompletableFuture.completedFuture(node.firstStates.answer())
+                                : node.comparisons.answer(asked.index(), asked.programVersion()))
                         .orElse(CompletableFuture.completedFuture(Bytes.EMPTY)).thenAccept(
                                 body -> reply.accept(new PeerMessage.Answer(asked.number(), body)));
             }

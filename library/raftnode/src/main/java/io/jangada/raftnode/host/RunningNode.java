@@ -21,6 +21,7 @@ import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.LazyApplies;
 import io.jangada.raftnode.checks.Comparisons;
 import io.jangada.raftnode.checks.Diagnosis;
+import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.checks.OwnChecksum;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.leadership.Leadership;
@@ -46,6 +47,7 @@ import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.snapshots.FileSets;
 import io.jangada.raftnode.snapshots.Saves;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.snapshots.WorkingState;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
@@ -65,10 +67,13 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group that has started on this member: its core, its parts, and the {@link GroupLoop} that brings events to its {@link GroupEngine}.
@@ -105,12 +110,15 @@ public final class RunningNode<R> {
     final Outbox outbox;
     final LazyApplies applies;
     final Comparisons comparisons;
+    final FirstStates firstStates;
     final Diagnosis diagnosis;
     final FounderCheck founderCheck;
     /** The parts, in the order in which they tick and stop. */
     final List<GroupPart> all;
     /** Completes when the group has stopped. */
     final CompletableFuture<Void> ended = new GuardedFuture<>();
+    /** Null unless the state is a {@code DirectoryState}. */
+    private final @Nullable WorkingState<?> working;
     /** Whether the peers may send messages. Written by the thread that starts the group, read by the network's threads. */
     private volatile boolean isOpen;
 
@@ -132,14 +140,17 @@ public final class RunningNode<R> {
 
         // What the disk has.
         peers = new GroupPeers(id, host.peers, host.storedMembers, host.fileWork);
-        Saves saves = host.snapshots.maybeAttach(host.writer.stored(id), guarded, random);
+        working = host.snapshots.maybeAttach(host.writer.stored(id), guarded, random);
+        Saves saves = working == null ? null : working.saves();
+        OptionalLong firstChecksum = host.snapshots.firstState(id)
+                .read(host.writer.stored(id).hardState().term());
         FileSets sets = host.snapshots.setsFor(id, guarded, saves, random);
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         Bindings bindings = new Bindings(id, host.bindings);
         var recovered = new GroupRecovery(config, guarded, host.snapshots.store(), marks,
                 memberId, host.writer, host.memberFile::add, host.storedMembers::hadOthers,
-                host.bursts, bindings).recover(storage,
+                host.bursts, bindings, saves == null ? null : saves.root()).recover(storage,
                         sets == null ? GroupRecovery.FileRestore.NONE : sets::recover, agreement);
         AppliedState applied = recovered.applied();
         EntryId end = new EntryId(storage.durable().term(),
@@ -178,7 +189,7 @@ public final class RunningNode<R> {
                 random.nextLong());
         log = new GroupLog(group, loop, effects, storage, host.writer, applier, timeline,
                 () -> setup == null ? 0 : setup.configuredToIndex(), host.memberFile::add);
-        snapshots = new Snapshots(group, loop, effects, host.sharedSnapshots, sets, saves,
+        snapshots = new Snapshots(group, loop, effects, host.sharedSnapshots, sets, working,
                 guarded.isPersistent(), applier, peers, agreement, bindings);
         membership = new MembershipCalls(group, loop, effects, host.peers, host.questions,
                 reads::readIndex);
@@ -194,10 +205,12 @@ public final class RunningNode<R> {
         comparisons = new Comparisons(group, loop, effects, host.questions,
                 new OwnChecksum(saves == null || guarded.isComparable(), setup, applier),
                 host.settings.version(), guarded.isComparable());
+        firstStates = new FirstStates(group, host.questions, firstChecksum);
         diagnosis = new Diagnosis(recovery, host.peers);
         founderCheck = new FounderCheck(recovery, host.ledger, choice);
         all = List.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, recovery,
-                membership, log, snapshots, comparisons, diagnosis, leadership, founderCheck);
+                membership, log, snapshots, comparisons, firstStates, diagnosis, leadership,
+                founderCheck);
 
         storage.flow().wakeWith(() -> loop.handle(new GroupEvent.TurnBegan()));
         snapshots.firstIndex(storage.firstIndex());
@@ -261,6 +274,10 @@ public final class RunningNode<R> {
                 why -> problems.add(new MemberDetails.Problem(GroupProblem.OUTNUMBERED, why)));
         host.writer.unreadable(group.id()).ifPresent(
                 why -> problems.add(new MemberDetails.Problem(GroupProblem.LOG_UNREADABLE, why)));
+        if (!status.stopped()) {
+            problems.addAll(snapshots.problems());
+            firstStates.problem().ifPresent(problems::add);
+        }
         return new MemberDetails(group.id(), Generations.of(status.last().term()),
                 host.settings.version(), status, diagnosis.followers(), problems);
     }
@@ -338,6 +355,10 @@ public final class RunningNode<R> {
 
     public Snapshots snapshots() {
         return snapshots;
+    }
+
+    public Optional<WorkingState<?>> directoryState() {
+        return Optional.ofNullable(working);
     }
 
     public MembershipCalls membership() {

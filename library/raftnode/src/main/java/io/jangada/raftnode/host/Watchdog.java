@@ -10,6 +10,7 @@ import io.jangada.raftnode.loops.ProgressMeter;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.Stalls;
+import io.jangada.raftnode.snapshots.SaveWatch;
 import io.jangada.raftnode.state.ApplyHealth;
 import io.jangada.raftnode.state.ApplyState;
 import io.jangada.raftnode.state.GroupEvent;
@@ -23,9 +24,10 @@ import java.util.function.Supplier;
 /**
  * Checks the progress of this host's disk and apply loops twice a second. It tells the peers what stalls, so that they give this host no
  * leaders. It hands over the groups that must not lead here, also the sleeping ones. {@link ApplyHealth} judges each apply loop, and the
- * disk has the same time limits. Belongs to the node loop.
+ * disk has the same time limits. It also sets the pace of the {@link SaveWatch}. Belongs to the node loop.
  */
-record Watchdog(EventLoop nodeLoop, ProgressMeter disk, ApplyPool apply, Peers peers,
+record Watchdog(EventLoop nodeLoop, SaveWatch saves, ProgressMeter disk, ApplyPool apply,
+        Peers peers,
         Introductions introductions, GroupRegistry groups) {
 
     /** Checks until the loop closes. */
@@ -40,6 +42,7 @@ record Watchdog(EventLoop nodeLoop, ProgressMeter disk, ApplyPool apply, Peers p
         if (diskChecks > 0 || !waits.isEmpty() || peers.stalls(peers.memberId()).any()) {
             checkGroups(diskChecks, waits);
         }
+        saves.maybeCheck();
         watch();
     }
 

@@ -16,10 +16,12 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Laziness;
 import io.jangada.raftnode.status.internal.Declaration;
+import io.jangada.raftnode.status.internal.DirectoryProbe;
 import io.jangada.raftnode.trace.internal.Inside;
 import io.jangada.raftnode.trace.internal.LogListener;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -135,6 +137,11 @@ public final class GroupInternals {
      */
     public CompletableFuture<Boolean> handOver() {
         return node.call(GroupEvent.StepDown::new);
+    }
+
+    /** Empty unless the group has a {@code DirectoryState}. {@code listener} follows its calls from now on. */
+    public Optional<DirectoryProbe> probeDirectory(DirectoryProbe.Listener listener) {
+        return node.directoryState().map(state -> state.probe(listener));
     }
 
     /** The stable log. It belongs to the node loop. */

@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -106,7 +107,7 @@ public final class GroupRecovery {
     }
 
     private record Host(long memberId, WalWriter writer, LongConsumer lost, LongPredicate hadOthers,
-            LogLevels levels, Bindings bindings) {}
+            LogLevels levels, Bindings bindings, @Nullable Path saves) {}
 
     private static final long PAGE_BYTES = 1 << 20;
 
@@ -130,12 +131,13 @@ public final class GroupRecovery {
      * @param lost records that this member has lost data of a group
      * @param hadOthers whether a group had other members after its last change
      * @param bindings gets the bindings of the committed entries
+     * @param saves the directory of the saves; null unless the state is a {@code DirectoryState}
      */
     public GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
             LogWriter marks, long memberId, WalWriter writer, LongConsumer lost,
-            LongPredicate hadOthers, LogLevels levels, Bindings bindings) {
+            LongPredicate hadOthers, LogLevels levels, Bindings bindings, @Nullable Path saves) {
         this(config, machine, snapshots, writer.stored(config.group()), marks,
-                new Host(memberId, writer, lost, hadOthers, levels, bindings));
+                new Host(memberId, writer, lost, hadOthers, levels, bindings, saves));
     }
 
     private GroupRecovery(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
@@ -287,9 +289,7 @@ public final class GroupRecovery {
         checkGeneration(held);
         if (mark.index() > held.index() && !Generations.isEmptyStart(mark.id())) {
             beginAnew(held, "group " + config.group() + ": the log begins after "
-                    + mark.id() + ", but the state machine has applied " + held.last()
-                    + " and no intact snapshot file reaches that far; set aside as damaged: "
-                    + snapshots.broken());
+                    + mark.id() + ", but " + describeMissing(held));
         }
         if (!Generations.isEmptyStart(mark.id())) {
             return held;
@@ -297,6 +297,17 @@ public final class GroupRecovery {
         AppliedState first = new AppliedState(mark.id(), mark.confState());
         machine.initialize(first);
         return first;
+    }
+
+    private String describeMissing(AppliedState held) throws IOException {
+        String missing = host != null && host.saves() != null
+                ? "no save in " + host.saves()
+                : "the state machine has applied " + held.last()
+                        + " and no intact snapshot file in " + snapshots.directory();
+        return missing + " reaches that far"
+                + (snapshots.broken().isEmpty()
+                        ? ""
+                        : "; set aside as damaged: " + snapshots.broken());
     }
 
     private AppliedState restore(SnapshotFile file) throws IOException {
@@ -321,7 +332,7 @@ public final class GroupRecovery {
     /**
      * Lets the log begin after the state that the state machine has. This member has lost the later
      * entries, and its peers must send them. If the state machine has no state of a new group, the
-     * group begins again on this member.
+     * group begins again on this member. But a {@code DirectoryState} would drop its own files for that, so it waits for a snapshot.
      *
      * <p>Entries beyond the state may be the last copy: every member may have started without its state. So they stay on the disk, until
      * {@link GroupLog} gets a leader's. Only then has this member lost a promise.
@@ -346,7 +357,7 @@ public final class GroupRecovery {
         } else {
             moveTo(true,
                     config.start() == GroupStart.NEW && !OnlyVoter.isByConfig(config)
-                            && Generations.range(hardState.term()) == 0
+                            && Generations.range(hardState.term()) == 0 && host.saves() == null
                                     ? new SnapshotMark(Generations.BOOTSTRAP, initialMembers())
                                     : SnapshotMark.NONE);
         }

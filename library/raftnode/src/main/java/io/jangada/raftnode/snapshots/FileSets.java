@@ -48,7 +48,7 @@ public final class FileSets {
     final Path root;
     /** Takes over the received sets, which are then trees; null if the state machine does that itself. */
     final @Nullable Saves saves;
-    private final Executor fileWork;
+    final Executor fileWork;
     /** Begins at random, because threads of the group's last run may still use their directories. */
     private final AtomicLong numbers;
 

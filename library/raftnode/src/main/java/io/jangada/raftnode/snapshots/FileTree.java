@@ -1,28 +1,22 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import io.jangada.raftnode.AppliedState;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.FileDisk;
-import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -40,7 +34,9 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** Reads or writes a piece of a file. */
-    private interface Pieces {
+    interface Pieces {
+        Pieces DROPPED = (piece, position) -> {};
+
         void take(ByteBuffer piece, long position) throws IOException;
     }
 
@@ -57,43 +53,6 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
         return in(disk, directory, List.of(new Manifest.Item(STATE, 0, 0)));
     }
 
-    /** Lists an application's directory, and checks the limits. {@code sessionsBytes} is 0 without that file. */
-    static FileTree scan(Path state, long sessionsBytes) throws IOException {
-        List<Manifest.Item> items = new ArrayList<>();
-        if (sessionsBytes > 0) {
-            items.add(new Manifest.Item(SESSIONS, sessionsBytes, 0));
-        }
-        try (Stream<Path> paths = Files.walk(state)) {
-            for (Iterator<Path> each = paths.iterator(); each.hasNext();) {
-                items.add(describe(state, each.next()));
-                Manifest.checkCount(items.size());
-            }
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause();
-        }
-        items.sort(Comparator.comparing(Manifest.Item::name));
-        TreeNames.check(items);
-        return new FileTree(REAL_DISK, state, items, false);
-    }
-
-    private static Manifest.Item describe(Path state, Path path) throws IOException {
-        var found = Files.readAttributes(path, BasicFileAttributes.class,
-                LinkOption.NOFOLLOW_LINKS);
-        String name = STATE + state.relativize(path).toString()
-                .replace(state.getFileSystem().getSeparator(), "/");
-        if (found.isDirectory()) {
-            return new Manifest.Item(path.equals(state) ? name : name + "/", 0, 0);
-        }
-        if (path.equals(state)) {
-            throw new InvalidFilesException(state + " is not a directory");
-        }
-        if (!found.isRegularFile()) {
-            throw TreeNames.refusal(name,
-                    "it is a symbolic link or a special file; use a hard link or a copy");
-        }
-        return new Manifest.Item(name, found.size(), 0);
-    }
-
     /** Whether the application's directory is empty. */
     boolean isEmpty() {
         return items.getLast().name().equals(STATE);
@@ -103,30 +62,93 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
         if (hasChecksums) {
             return this;
         }
-        List<Manifest.Item> summed = new ArrayList<>();
+        SequencedMap<String, Manifest.Item> summed = new LinkedHashMap<>();
+        Pieces checkRunning = (piece, position) -> {
+            if (isCancelled.getAsBoolean()) {
+                throw new InterruptedIOException("the group has stopped");
+            }
+        };
         for (Manifest.Item item : items) {
-            summed.add(read(item, (piece, position) -> {
-                if (isCancelled.getAsBoolean()) {
-                    throw new InterruptedIOException("the group has stopped");
-                }
-            }));
+            Manifest.Item original = summed.get(item.original());
+            summed.put(item.name(),
+                    original == null ? read(item, checkRunning) : original.linkedAs(item.name()));
         }
-        return new FileTree(disk, state, summed, true);
+        return new FileTree(disk, state, List.copyOf(summed.values()), true);
     }
 
-    FileTree copyTo(Disk target, Path directory) throws IOException {
-        List<Manifest.Item> copied = new ArrayList<>();
+    /** This tree, as if each name had a file of its own. */
+    FileTree withoutLinks() {
+        return forLoad(file -> false);
+    }
+
+    /** This tree with only the links between names that pass {@code neverChanges}. So a write through one name changes no other. */
+    FileTree forLoad(Predicate<Path> neverChanges) {
+        return new FileTree(disk, state, items.stream()
+                .map(item -> passes(item.name(), neverChanges)
+                        && passes(item.original(), neverChanges)
+                                ? item
+                                : new Manifest.Item(item.name(), item.bytes(), item.checksum()))
+                .toList(), hasChecksums);
+    }
+
+    /** Makes the copy that the application may load, on the real file system. */
+    FileTree copyForLoad(Path directory, Predicate<Path> neverChanges, Listing now)
+            throws IOException {
+        return forLoad(neverChanges).copyTo(REAL_DISK, directory, linkable(neverChanges, now));
+    }
+
+    /**
+     * Copies and verifies a tree that has its checksums. Its hard links stay links, if {@code target} has such.
+     *
+     * @param linked the files that get a link instead of a copy; {@code target} must then be the same file system
+     */
+    FileTree copyTo(Disk target, Path directory, Set<String> linked) throws IOException {
+        FileTree copy = in(target, directory, items);
         for (Manifest.Item item : items) {
             if (item.isDirectory()) {
-                createDirectory(target, directory.resolve(item.name()));
-                copied.add(item);
-            } else {
-                try (DiskFile file = target.create(directory.resolve(item.name()))) {
-                    copied.add(read(item, file::write));
+                createDirectory(target, copy.path(item.name()));
+            } else if (linked.contains(item.name()) && copy.maybeLink(path(item.name()), item)) {
+                verify(item);
+            } else if (!copy.maybeLinkToOriginal(item)) {
+                try (DiskFile file = target.create(copy.path(item.name()))) {
+                    read(item, file::write);
                 }
             }
         }
-        return in(target, directory, copied);
+        return copy;
+    }
+
+    /** Creates {@code item} if it is a link, and the disk allows that. */
+    boolean maybeLinkToOriginal(Manifest.Item item) {
+        return item.isLink() && maybeLink(path(item.original()), item);
+    }
+
+    private boolean maybeLink(Path existing, Manifest.Item item) {
+        try {
+            disk.link(existing, path(item.name()));
+            return true;
+        } catch (IOException | UnsupportedOperationException refused) {
+            return false; // The caller makes a copy, which reports a fault of the disk.
+        }
+    }
+
+    /** The files that pass {@code neverChanges}, and which have not grown beyond their listed bytes {@code now}. */
+    Set<String> linkable(Predicate<Path> neverChanges, Listing now) {
+        return items.stream().filter(
+                item -> now.bytes(item.name()) == item.bytes() && passes(item.name(), neverChanges))
+                .map(Manifest.Item::name).collect(Collectors.toSet());
+    }
+
+    /** Whether {@code name} is one of the application's files, and its path passes {@code test}. */
+    static boolean passes(String name, Predicate<Path> test) {
+        return !name.endsWith("/") && name.startsWith(STATE)
+                && test.test(Path.of(name.substring(STATE.length())));
+    }
+
+    /** The space that the {@code chosen} files take. */
+    long bytes(Predicate<String> chosen) {
+        return items.stream().filter(item -> chosen.test(item.name()))
+                .mapToLong(Manifest.Item::ownBytes).sum();
     }
 
     /* A disk would call fsync for each directory, which the application's copy does not need. */
@@ -142,72 +164,55 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
     void force() throws IOException {
         for (Manifest.Item item : items) {
             if (item.isDirectory()) {
-                disk.syncDirectory(path(item));
+                disk.syncDirectory(path(item.name()));
             } else {
-                try (DiskFile file = disk.open(path(item))) {
+                try (DiskFile file = disk.open(path(item.name()))) {
                     file.force();
                 }
             }
         }
     }
 
-    /** Writes a manifest and the files. The stream's container has the owner and the position, which differ after an export. */
-    void writeTo(OutputStream out) throws IOException {
-        out.write(new Manifest(0, 0, AppliedState.NONE, items, true).encode().toByteArray());
-        for (Manifest.Item item : items) {
-            read(item, (piece, position) -> out.write(piece.array(), piece.arrayOffset(),
-                    piece.limit()));
-        }
-    }
-
-    /** Unpacks and verifies the stream of {@link #writeTo}. */
-    static FileTree readFrom(InputStream stream, Disk disk, Path directory) throws IOException {
-        DataInputStream in = new DataInputStream(stream);
-        FileTree tree = in(disk, directory, readManifest(in).files());
-        for (Manifest.Item item : tree.items) {
-            if (item.isDirectory()) {
-                disk.createDirectories(tree.path(item));
-            } else {
-                try (DiskFile file = disk.create(tree.path(item))) {
-                    item.verify(pump(item, (piece, position) -> in.readFully(piece.array(),
-                            piece.arrayOffset(), piece.limit()), file::write));
-                }
-            }
-        }
-        if (in.read() >= 0) {
-            throw new InvalidFilesException("a snapshot goes on after its last file");
-        }
-        return tree;
-    }
-
-    private static Manifest readManifest(DataInputStream in) throws IOException {
-        try {
-            byte[] encoded = new byte[Manifest.checkSize(in.readInt())];
-            ByteBuffer.wrap(encoded).putInt(encoded.length);
-            in.readFully(encoded, Integer.BYTES, encoded.length - Integer.BYTES);
-            return Manifest.decode(encoded, true);
-        } catch (InvalidFilesException | EOFException e) {
-            throw new InvalidFilesException(
-                    "the snapshot is not that of a DirectoryStateMachine: " + e);
-        }
+    void verify(Manifest.Item item) throws IOException {
+        read(item, Pieces.DROPPED);
     }
 
     /** Gives the content of {@code item} to {@code target}, and returns the item with its checksum. */
-    private Manifest.Item read(Manifest.Item item, Pieces target) throws IOException {
+    Manifest.Item read(Manifest.Item item, Pieces target) throws IOException {
         if (item.isDirectory()) {
             return item;
         }
-        try (DiskFile file = disk.open(path(item))) {
-            CRC32C crc = pump(item, (piece, position) -> {
+        CRC32C crc = disk instanceof FileDisk ? readOnly(item, target) : readFromDisk(item, target);
+        if (hasChecksums) {
+            item.verify(crc);
+        }
+        return new Manifest.Item(item.name(), item.bytes(), (int) crc.getValue(), item.original());
+    }
+
+    /* A Disk opens each file for writing too, which a read-only volume refuses. */
+    private CRC32C readOnly(Manifest.Item item, Pieces target) throws IOException {
+        try (InputStream in = Files.newInputStream(path(item.name()))) {
+            return pump(item, in, target);
+        }
+    }
+
+    private CRC32C readFromDisk(Manifest.Item item, Pieces target) throws IOException {
+        try (DiskFile file = disk.open(path(item.name()))) {
+            return pump(item, (piece, position) -> {
                 if (file.read(piece, position) < piece.limit()) {
                     throw item.truncated();
                 }
             }, target);
-            if (hasChecksums) {
-                item.verify(crc);
-            }
-            return new Manifest.Item(item.name(), item.bytes(), (int) crc.getValue());
         }
+    }
+
+    /** Gives the next bytes of {@code in} to {@code target}, as many as {@code item} has. */
+    static CRC32C pump(Manifest.Item item, InputStream in, Pieces target) throws IOException {
+        return pump(item, (piece, position) -> {
+            if (in.readNBytes(piece.array(), piece.arrayOffset(), piece.limit()) < piece.limit()) {
+                throw item.truncated();
+            }
+        }, target);
     }
 
     private static CRC32C pump(Manifest.Item item, Pieces source, Pieces target)
@@ -223,9 +228,9 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
         return crc;
     }
 
-    private Path path(Manifest.Item item) {
-        return item.name().equals(SESSIONS)
+    Path path(String name) {
+        return name.equals(SESSIONS)
                 ? state.resolveSibling(SESSIONS)
-                : state.resolve(item.name().substring(STATE.length()));
+                : state.resolve(name.substring(STATE.length()));
     }
 }

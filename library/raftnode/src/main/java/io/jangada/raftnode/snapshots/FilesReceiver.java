@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,11 @@ final class FilesReceiver implements Receiver {
         isSpoiled = false;
     }
 
+    /** Empty until the manifest has arrived. */
+    Optional<Manifest> manifest() {
+        return Optional.ofNullable(manifest);
+    }
+
     private void collectManifest(ByteBuffer part) throws IOException {
         int filled = (int) position - Manifest.PROBE_BYTES;
         int count = Math.min(part.remaining(), head.length - filled);
@@ -90,6 +96,10 @@ final class FilesReceiver implements Receiver {
     private boolean fill(Manifest.Item item, ByteBuffer part) throws IOException {
         if (item.isDirectory()) {
             sets.disk.createDirectories(directory.resolve(item.name()));
+            return true;
+        }
+        if (item.isLink()) {
+            sets.disk.link(directory.resolve(item.original()), directory.resolve(item.name()));
             return true;
         }
         int count = (int) Math.min(part.remaining(), item.bytes() - filePosition);

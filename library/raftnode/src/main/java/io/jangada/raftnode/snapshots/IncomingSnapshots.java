@@ -15,7 +15,6 @@ import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.ReceivedSnapshot;
 import io.jangada.wal.SnapshotStore;
-import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger;
@@ -43,13 +42,15 @@ final class IncomingSnapshots {
     /** Null if the state machine takes only streams. */
     private final @Nullable FileSets sets;
     private final Meters meters;
+    private final SnapshotRoom room;
     private final PartialSnapshot partial;
     private final TreeMap<EntryId, ReceivedSnapshot> received = new TreeMap<>();
     /** Those of them that the core has accepted. Written by the node loop, read by {@link #receive}. */
     private final Set<EntryId> accepted = ConcurrentHashMap.newKeySet();
 
     IncomingSnapshots(Group group, Inbox inbox, AppliedIndex applied, SnapshotStore store,
-            @Nullable FileSets sets, PartialSnapshot partial, Meters meters) {
+            @Nullable FileSets sets, PartialSnapshot partial, Meters meters, SnapshotRoom room) {
+        this.room = room;
         this.group = group;
         this.applied = applied;
         this.sets = sets;
@@ -59,36 +60,26 @@ final class IncomingSnapshots {
         this.partial = partial;
     }
 
-    /**
-     * See {@link Snapshots#receive}.
-     *
-     * @param copiesStream whether the state machine would copy a stream to the disk, beside its present state
-     * @param copiesToLoad whether any snapshot needs one more copy, for a {@code DirectoryState}
-     */
-    SnapshotSink receive(SnapshotOffer offer, boolean copiesStream, boolean copiesToLoad)
-            throws IOException {
+    /** See {@link Snapshots#receive}. */
+    SnapshotSink receive(SnapshotOffer offer) throws IOException {
         if (accepted.size() >= ACCEPTED_MAX) {
             throw new IOException(ACCEPTED_MAX + " earlier snapshots still wait to be restored");
         }
         Receiver begun = partial.take(offer);
         Receiver receiver = begun != null ? begun : begin(offer);
-        long stateBytes = copiesStream && receiver instanceof StreamReceiver
-                ? offer.totalBytes()
-                : 0;
-        stateBytes += copiesToLoad ? offer.totalBytes() : 0;
-        if (offer.totalBytes() - receiver.bytes() > store.freeBytes() - stateBytes) {
+        try {
+            return new Sink(offer, receiver, room.check(offer, receiver));
+        } catch (IOException refused) {
             receiver.abort();
-            throw new DiskFullException(
-                    "no room for a snapshot of " + offer.totalBytes() + " bytes");
+            throw refused;
         }
-        return new Sink(offer, receiver);
     }
 
     private Receiver begin(SnapshotOffer offer) throws IOException {
         var snapshot = offer.header().snapshot();
         if (sets != null
-                && MemberAddresses.attachment(snapshot.data())
-                        .equals(Manifest.offer(sets.saves != null))
+                && Manifest.isOffered(MemberAddresses.attachment(snapshot.data()),
+                        sets.saves != null)
                 && sets.canLink()) {
             return new FilesReceiver(sets, new AppliedState(snapshot.id(), snapshot.confState()),
                     offer.totalBytes());
@@ -142,9 +133,11 @@ final class IncomingSnapshots {
         private final SnapshotOffer offer;
         private final Receiver receiver;
         private final Meters.Meter meter;
+        private boolean hasRoom;
         private boolean committing;
 
-        Sink(SnapshotOffer offer, Receiver receiver) {
+        Sink(SnapshotOffer offer, Receiver receiver, boolean hasRoom) {
+            this.hasRoom = hasRoom;
             this.offer = offer;
             this.receiver = receiver;
             meter = meters.begin(Step.RECEIVING, offer.header().snapshot().index(),
@@ -165,6 +158,7 @@ final class IncomingSnapshots {
                         "a part at " + position + " came after " + receiver.bytes() + " bytes");
             }
             receiver.write(part.asByteBuffer());
+            hasRoom = hasRoom || room.check(offer, receiver);
             meter.doneTo(receiver.bytes());
         }
 

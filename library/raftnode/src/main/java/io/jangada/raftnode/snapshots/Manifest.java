@@ -12,25 +12,36 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
  * The list of a snapshot's files. A transfer has one {@linkplain #PROBE_BYTES unused byte}, the manifest, and the content of the files in
  * the manifest's order. The receiver stores the manifest last, so it also marks the files as complete. Immutable.
  *
- * <p>The encoding has its own size, a CRC-32C of the rest, the version, and the components in their order.
+ * <p>The encoding has its own size, a CRC-32C of the rest, the version, and the components in their order. A tree may have two more parts. The first has the count of its
+ * hard links, and the positions of each link and its original in the list. The second is a bit set of the positions in {@code closed}. Release
+ * 0.5.0 ignores both, and reads each name as a file.
  *
  * @param files in the order of their names
  * @param isTree whether the files are a {@link FileTree}, which has its own version
+ * @param closed the files that must not grow, because the application had no link to them
  */
-record Manifest(long clusterId, long group, AppliedState at, List<Item> files, boolean isTree) {
+record Manifest(long clusterId, long group, AppliedState at, List<Item> files, boolean isTree,
+        Set<String> closed) {
 
     /** The attachment to the addresses in an offer, which says that the snapshot is a set of files of this version. */
     static final Bytes OFFERED = Bytes.utf8("files 1");
     /** The same for a tree. */
     static final Bytes TREE_OFFERED = Bytes.utf8("files 2");
+    /** The same for a tree with hard links, whose content the transfer has only once. Release 0.5.0 asks for a stream instead. */
+    static final Bytes LINKS_OFFERED = Bytes.utf8("files 3");
     /**
      * A receiver that takes files asks for the content after this position. Any other receiver asks for position 0, also one of an earlier
      * release. So the sender learns that it must send a stream, before it has sent a byte.
@@ -48,8 +59,29 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
     private static final Pattern NAME = Pattern
             .compile("(?i)(?!(con|prn|aux|nul|com\\d|lpt\\d)(\\.|$))[\\w.-]*[\\w-]");
 
-    /** A file, with the CRC-32C of its content; or a directory of a tree. */
-    record Item(String name, long bytes, int checksum) {
+    /**
+     * A file, with the CRC-32C of its content; or a directory of a tree.
+     *
+     * @param original the first name of this file in the list; the own name, unless this is a hard link
+     */
+    record Item(String name, long bytes, int checksum, String original) {
+        Item(String name, long bytes, int checksum) {
+            this(name, bytes, checksum, name);
+        }
+
+        boolean isLink() {
+            return !original.equals(name);
+        }
+
+        Item linkedAs(String link) {
+            return new Item(link, bytes, checksum, original);
+        }
+
+        /** The bytes that this name adds to a disk or a transfer. */
+        long ownBytes() {
+            return isLink() ? 0 : bytes;
+        }
+
         boolean isDirectory() {
             return name.endsWith("/");
         }
@@ -69,6 +101,11 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
 
     Manifest {
         files = List.copyOf(files);
+        closed = Set.copyOf(closed);
+    }
+
+    Manifest(long clusterId, long group, AppliedState at, List<Item> files, boolean isTree) {
+        this(clusterId, group, at, files, isTree, Set.of());
     }
 
     /** A flat set. */
@@ -78,11 +115,21 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
 
     /** The attachment in the offer of {@code snapshot}. */
     static Bytes offerOf(SendableSnapshot snapshot) {
-        return snapshot instanceof OutgoingFiles files ? offer(files.isTree()) : Bytes.EMPTY;
+        return snapshot instanceof OutgoingFiles files ? files.manifest().offer() : Bytes.EMPTY;
     }
 
-    static Bytes offer(boolean isTree) {
-        return isTree ? TREE_OFFERED : OFFERED;
+    private Bytes offer() {
+        if (!isTree) {
+            return OFFERED;
+        }
+        return files.stream().anyMatch(Item::isLink) ? LINKS_OFFERED : TREE_OFFERED;
+    }
+
+    /** Whether the {@code attachment} of an offer stands for files of the wanted kind. */
+    static boolean isOffered(Bytes attachment, boolean isTree) {
+        return isTree
+                ? attachment.equals(TREE_OFFERED) || attachment.equals(LINKS_OFFERED)
+                : attachment.equals(OFFERED);
     }
 
     static void checkCount(int count) throws IOException {
@@ -116,7 +163,7 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
 
     /** The size of all files. */
     long fileBytes() {
-        return files.stream().mapToLong(Item::bytes).sum();
+        return files.stream().mapToLong(Item::ownBytes).sum();
     }
 
     Bytes encode() throws IOException {
@@ -135,9 +182,26 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
             out.writeLong(file.bytes());
             out.writeInt(file.checksum());
         }
+        writeTail(out);
         byte[] encoded = buffer.toByteArray();
         ByteBuffer.wrap(encoded).putInt(checkSize(encoded.length)).putInt(checksum(encoded));
         return Bytes.wrap(encoded);
+    }
+
+    private void writeTail(DataOutputStream out) throws IOException {
+        List<String> names = files.stream().map(Item::name).toList();
+        List<Item> links = files.stream().filter(Item::isLink).toList();
+        if (!links.isEmpty() || !closed.isEmpty()) {
+            out.writeInt(links.size());
+        }
+        for (Item link : links) {
+            out.writeInt(Collections.binarySearch(names, link.name()));
+            out.writeInt(Collections.binarySearch(names, link.original()));
+        }
+        BitSet positions = new BitSet();
+        IntStream.range(0, names.size()).filter(i -> closed.contains(names.get(i)))
+                .forEach(positions::set);
+        out.write(positions.toByteArray());
     }
 
     /** Decodes and checks a manifest from a peer or from the disk. Its size must have passed {@link #checkSize}. */
@@ -154,9 +218,14 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
                 throw new IOException(
                         "a snapshot's manifest has version " + version + ", not " + wanted);
             }
-            return new Manifest(in.readLong(), in.readLong(),
-                    AppliedState.decode(Bytes.wrap(in.readNBytes(in.readInt()))),
-                    readFiles(in, isTree), isTree);
+            long clusterId = in.readLong();
+            long group = in.readLong();
+            AppliedState at = AppliedState.decode(Bytes.wrap(in.readNBytes(in.readInt())));
+            List<Item> files = readFiles(in, isTree);
+            return new Manifest(clusterId, group, at, files, isTree,
+                    BitSet.valueOf(in.readAllBytes()).get(0, files.size())
+                            .stream().mapToObj(i -> files.get(i).name())
+                            .collect(Collectors.toSet()));
         } catch (EOFException | IllegalArgumentException e) {
             throw new InvalidFilesException("a snapshot's manifest is malformed: " + e);
         }
@@ -183,8 +252,25 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
         }
         if (isTree) {
             TreeNames.check(files);
+            readLinks(in, files);
         }
         return files;
+    }
+
+    private static void readLinks(DataInputStream in, List<Item> files) throws IOException {
+        int previous = 0;
+        for (int left = in.available() > 0 ? in.readInt() : 0; left > 0; left--) {
+            int link = in.readInt();
+            int original = in.readInt();
+            if (link <= previous || link >= files.size() || original < 0 || original >= link
+                    || files.get(link).isDirectory() || files.get(original).isDirectory()) {
+                throw new InvalidFilesException(
+                        "a snapshot links item %d of %d to item %d: each link must follow its file"
+                                .formatted(link, files.size(), original));
+            }
+            files.set(link, files.get(original).linkedAs(files.get(link).name()));
+            previous = link;
+        }
     }
 
     private static int checksum(byte[] encoded) {

@@ -121,8 +121,8 @@ final class OutgoingFiles implements SendableSnapshot {
         return new Source();
     }
 
-    boolean isTree() {
-        return manifest.isTree();
+    Manifest manifest() {
+        return manifest;
     }
 
     /** Whether a transfer is open. */
@@ -205,11 +205,11 @@ final class OutgoingFiles implements SendableSnapshot {
             List<Manifest.Item> files = manifest.files();
             while (position < fileStart) {
                 leaveFile();
-                fileStart -= files.get(--number).bytes();
+                fileStart -= files.get(--number).ownBytes();
             }
-            while (position >= fileStart + files.get(number).bytes()) {
+            while (position >= fileStart + files.get(number).ownBytes()) {
                 leaveFile();
-                fileStart += files.get(number++).bytes();
+                fileStart += files.get(number++).ownBytes();
             }
             return files.get(number);
         }

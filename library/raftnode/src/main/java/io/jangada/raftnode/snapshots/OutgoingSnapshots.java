@@ -6,6 +6,7 @@ import io.jangada.network.SnapshotSource;
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.SnapshotProgress.Step;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
@@ -139,7 +140,8 @@ final class OutgoingSnapshots {
         boolean isAgain = before != null && before.index() == offer.index();
         long pauseNanos = isAgain ? pauses.nextLong(PAUSE_MAX_NANOS) : 0;
         SendableSnapshot snapshot = newest;
-        if (snapshot == null || !isDescribedBy(snapshot, message)) {
+        if (snapshot == null || !isDescribedBy(snapshot, message)
+                || !AppliedMembership.ids(snapshot.at().confState()).contains(peer)) {
             report(peer, false);
             return;
         }

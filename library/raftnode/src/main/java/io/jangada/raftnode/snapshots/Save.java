@@ -3,23 +3,30 @@ package io.jangada.raftnode.snapshots;
 
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateSnapshot;
-import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** A save that is written, but not yet durable. Unless it is persisted, closing deletes it. One thread at a time uses it. */
+/** The application's save, until it is durable. Unless it is persisted, closing deletes it. One thread at a time uses it. */
 final class Save implements StateSnapshot {
     private final Saves saves;
     private final SharedSet set;
     private final AppliedState at;
-    private FileTree tree;
+    private final SaveCall call;
+    private final boolean isComparable;
+    private @Nullable FileTree written;
     private boolean isClosed;
 
-    Save(Saves saves, Path directory, AppliedState at, FileTree tree) {
+    /** @param directory the place of the set; on the real file system, {@code call} writes there */
+    Save(Saves saves, Path directory, AppliedState at, SaveCall call, boolean isComparable) {
         this.saves = saves;
         this.at = at;
-        this.tree = tree;
+        this.call = call;
+        this.isComparable = isComparable;
         set = new SharedSet(saves.sets, directory);
     }
 
@@ -30,34 +37,70 @@ final class Save implements StateSnapshot {
 
     @Override
     public void persist() throws IOException {
-        saves.commit(set, prepare(), tree);
+        StoredSave next = prepare();
+        next.force();
+        try {
+            saves.lateWriters.check(call); // As late as possible, without a wait.
+        } catch (IOException failed) {
+            throw new NotSavedException(failed);
+        }
+        saves.commit(next);
     }
 
-    private Manifest prepare() throws NotSavedException {
+    private StoredSave prepare() throws NotSavedException {
         try {
-            tree = tree.withChecksums(saves::isClosed);
-            var manifest = new Manifest(saves.sets.clusterId, saves.sets.group, at, tree.items(),
-                    true);
-            try (DiskFile file = saves.sets.disk.create(FileSets.draftOf(set.directory()))) {
-                file.write(manifest.encode().asByteBuffer(), 0);
-            }
-            return manifest;
+            return saves.draft(set, at, await(saves::isClosed),
+                    saves.isOnRealDisk() ? call.listing() : Listing.EMPTY);
         } catch (IOException failed) {
             throw new NotSavedException(failed);
         }
     }
 
+    /** Returns the files on the host's disk, with their checksums. */
+    FileTree await(BooleanSupplier isCancelled) throws IOException {
+        if (written == null) {
+            FileTree tree = awaitCall().withChecksums(isCancelled);
+            call.checkNotOverwritten();
+            if (!saves.isOnRealDisk()) {
+                tree = tree.copyTo(saves.sets.disk, set.directory(), Set.of());
+                saves.lateWriters.check(call);
+                call.delete();
+            }
+            written = tree;
+        }
+        return written;
+    }
+
+    private FileTree awaitCall() throws IOException {
+        try {
+            return call.await();
+        } catch (BadSaveException blank) {
+            isClosed |= !saves.isClosed() && saves.lateWriters.maybeWatch(call);
+            throw blank;
+        }
+    }
+
     @Override
     public void writeTo(OutputStream out) throws IOException {
-        tree = tree.withChecksums(() -> false); // A group that has stopped can still be exported.
-        tree.writeTo(out);
+        FileTree tree = await(() -> false); // A group that has stopped can still be exported.
+        TreeStream.write(isComparable ? tree.withoutLinks() : tree, out); // Equal states may differ in their links.
+        saves.lateWriters.check(call);
     }
 
     @Override
     public void close() {
-        if (!isClosed) {
-            isClosed = true;
-            set.releaseNow();
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        try {
+            call.awaitEnd();
+        } catch (InterruptedIOException closing) {
+            return; // The application still writes, so the next start deletes the files.
+        }
+        set.releaseNow();
+        if (!saves.isOnRealDisk()) {
+            call.delete();
         }
     }
 }

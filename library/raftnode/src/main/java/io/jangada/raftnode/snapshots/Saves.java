@@ -3,21 +3,25 @@ package io.jangada.raftnode.snapshots;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
+import io.jangada.wal.disk.DiskFullException;
+import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,19 +36,10 @@ public final class Saves {
         FileTree writeTo(Disk disk, Path directory) throws IOException;
     }
 
-    private record Kept(SharedSet set, Manifest manifest, Bytes encoded, long fileBytes) {
-        static Kept of(SharedSet set, Manifest manifest) throws IOException {
-            return new Kept(set, manifest, manifest.encode(), manifest.fileBytes());
-        }
-
-        boolean follows(@Nullable Kept other) {
-            return other == null || set.directory().compareTo(other.set.directory()) > 0;
-        }
-    }
-
     final FileSets sets;
+    final LateWriters lateWriters = new LateWriters();
     private final EntryId mark;
-    private final AtomicReference<@Nullable Kept> last = new AtomicReference<>();
+    private final AtomicReference<@Nullable StoredSave> last = new AtomicReference<>();
     /** The other sets that the start has found. */
     private final Queue<Path> leftovers = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -60,10 +55,10 @@ public final class Saves {
         return Optional.ofNullable(find()).map(kept -> kept.manifest().at().last());
     }
 
-    /** Finds the last save, deletes all other sets, and returns its position. Blocks. */
+    /** Finds the last save, deletes all other sets, and returns its position; none if the log does not continue from it. Blocks. */
     AppliedState open() throws IOException {
         sets.deleteDrafts();
-        Kept found = find();
+        StoredSave found = find();
         last.set(found);
         leftovers.clear();
         AppliedState at = found == null ? AppliedState.NONE : found.manifest().at();
@@ -74,23 +69,28 @@ public final class Saves {
         sets.all().filter(set -> found == null || !set.equals(found.set().directory()))
                 .forEach(leftovers::add);
         maybeDeleteLeftovers(at);
-        return at;
+        return reachesLog(at.index()) ? at : AppliedState.NONE;
+    }
+
+    /** Whether the log that the start has found has all entries after a state at {@code index}. */
+    boolean reachesLog(long index) {
+        return index >= mark.index() || Generations.isEmptyStart(mark);
     }
 
     /* While the log lacks its state, a set that has lost its manifest may be all that is left. */
     private void maybeDeleteLeftovers(AppliedState durable) {
-        if (Generations.isPastStart(durable.last()) || !Generations.isPastStart(mark)) {
+        if (reachesLog(durable.index()) || !Generations.isPastStart(mark)) {
             for (Path set = leftovers.poll(); set != null; set = leftovers.poll()) {
                 sets.delete(set);
             }
         }
     }
 
-    /* A member that misses its saves begins with an empty one. That must not hide a save which the operator puts back. */
-    private @Nullable Kept find() throws IOException {
-        Kept empty = null;
+    /* Release 0.5.0 gave a member that missed its saves an empty one. That must not hide a save which the operator puts back. */
+    private @Nullable StoredSave find() throws IOException {
+        StoredSave empty = null;
         for (Path directory : sets.complete().toList().reversed()) {
-            Kept kept = read(directory);
+            StoredSave kept = read(directory);
             if (!Generations.isEmptyStart(kept.manifest().at().last())) {
                 return kept;
             }
@@ -99,26 +99,36 @@ public final class Saves {
         return empty;
     }
 
-    private Kept read(Path directory) throws IOException {
+    private StoredSave read(Path directory) throws IOException {
         try {
             Manifest manifest = sets.readManifest(directory, true);
             if (!sets.isOwn(manifest)) {
                 throw new InvalidFilesException("it belongs to cluster %x, group %d"
                         .formatted(manifest.clusterId(), manifest.group()));
             }
-            return Kept.of(new SharedSet(sets, directory), manifest);
+            return StoredSave.of(sets.disk, new SharedSet(sets, directory), manifest,
+                    StoredSave.list(sets.disk, directory));
         } catch (InvalidFilesException e) {
             throw unusable(directory, e);
         }
     }
 
     /** Copies the last save into a directory of the real file system, and verifies it. Only the state machine's thread. Blocks. */
-    FileTree copyLastTo(Path target) throws IOException {
-        Kept kept = requireNonNull(last.get());
+    FileTree copyLastTo(Path target, Predicate<Path> neverChanges) throws IOException {
+        StoredSave kept = requireNonNull(last.get());
         try {
-            return FileTree.in(sets.disk, kept.set().directory(), kept.manifest().files())
-                    .copyTo(FileTree.REAL_DISK, target);
-        } catch (InvalidFilesException | NoSuchFileException e) {
+            Listing now = kept.list();
+            kept.checkComplete(now);
+            long neededBytes = SaveSpace.of(kept.tree(), now, neverChanges).copiedBytes();
+            long freeBytes = FileTree.REAL_DISK.freeBytes(target);
+            if (neededBytes > freeBytes) {
+                throw new DiskFullException("group " + sets.group + ": "
+                        + SaveSpace.shortage("copy its last save to " + target, neededBytes,
+                                freeBytes)
+                        + ", or implement DirectoryState.neverChanges");
+            }
+            return kept.tree().copyForLoad(target, neverChanges, now);
+        } catch (InvalidFilesException | BadSaveException | NoSuchFileException e) {
             throw unusable(kept.set().directory(), e);
         }
     }
@@ -126,10 +136,29 @@ public final class Saves {
     /* An application that overwrites linked files damages the saves of all members. Its own files are then the last copy, so none loads. */
     private IOException unusable(Path directory, IOException why) {
         return new IOException("group " + sets.group + " cannot use its last save " + directory
-                + ": "
-                + (why instanceof NoSuchFileException ? "it lacks " : "") + why.getMessage()
-                + ". If the other members commit writes, discard the group on this host, and start it with GroupStart.JOIN",
+                + ": " + explain(why)
+                + ". If the other members commit writes and their saves are intact, discard the group on this host, and start it with"
+                + " GroupStart.JOIN. Otherwise keep the state's own files, and make them the first state of a new group",
                 why);
+    }
+
+    /** Says what is wrong with a stored save. */
+    static String explain(IOException flaw) {
+        return switch (flaw) {
+            case NoSuchFileException missing -> "it lacks " + missing.getFile();
+            case BadSaveException late ->
+                late.getMessage() + ". If it is no part of the state, move the file away";
+            default -> String.valueOf(flaw.getMessage());
+        };
+    }
+
+    /** The directory of all sets. */
+    public Path root() {
+        return sets.root;
+    }
+
+    boolean isOnRealDisk() {
+        return sets.disk instanceof FileDisk;
     }
 
     /** Only the state machine's thread. Blocks. */
@@ -139,57 +168,60 @@ public final class Saves {
         return directory;
     }
 
-    /** Writes a new set. Only the state machine's thread. Blocks. */
-    Save begin(AppliedState at, Content content) throws IOException {
-        Path directory = newDirectory();
-        Save save = null;
-        try {
-            save = new Save(this, directory, at, content.writeTo(sets.disk, directory));
-            return save;
-        } finally {
-            if (save == null) {
-                sets.delete(directory);
-            }
-        }
-    }
-
-    /** Like {@link #begin}, and makes the set the last save. */
+    /** Writes a new set, and makes it the last save. Only the state machine's thread. Blocks. */
     void replace(AppliedState at, Content content) throws IOException {
-        try (Save save = begin(at, content)) {
-            save.persist();
+        SharedSet set = new SharedSet(sets, newDirectory());
+        try {
+            FileTree tree = content.writeTo(sets.disk, set.directory());
+            StoredSave next = draft(set, at, tree, StoredSave.list(sets.disk, set.directory()));
+            next.force();
+            commit(next);
+        } finally {
+            set.releaseNow();
         }
     }
 
-    /**
-     * Makes a set and the draft of its manifest durable, and gives up the older save. A failure must stop the group: the next save could
-     * link the same files, and their second fsync would prove nothing (law 5). Blocks.
-     */
-    void commit(SharedSet set, Manifest manifest, FileTree tree) throws IOException {
-        Kept next = Kept.of(set, manifest);
-        Path draft = FileSets.draftOf(set.directory());
-        tree.force();
-        sets.disk.syncDirectory(set.directory());
-        try (DiskFile file = sets.disk.open(draft)) {
-            file.force();
+    /** Writes the manifest of {@code set} under a name that does not count. Blocks. */
+    StoredSave draft(SharedSet set, AppliedState at, FileTree tree, Listing files)
+            throws IOException {
+        Set<String> unshared = files.names().stream().filter(name -> !files.isShared(name))
+                .collect(Collectors.toSet());
+        var next = StoredSave.of(sets.disk, set,
+                new Manifest(sets.clusterId, sets.group, at, tree.items(), true, unshared), files);
+        try (DiskFile file = sets.disk.create(FileSets.draftOf(set.directory()))) {
+            file.write(next.encoded().asByteBuffer(), 0);
         }
+        return next;
+    }
+
+    /** Makes a durable draft the last save, and gives up the older save. A failure must stop the group. Blocks. */
+    void commit(StoredSave next) throws IOException {
+        SharedSet set = next.set();
         /* A host closes without waiting for a long save, and the next one deletes that set. If it starts after this check, it first deletes
          * the draft, and the rename fails. From here on the set stays, also after a failure: the rename may be durable. */
         if (isClosed() || !set.maybeRetain()) {
             throw new NotSavedException(new InterruptedIOException("the group has stopped"));
         }
-        sets.disk.rename(draft, FileSets.manifestOf(set.directory()));
+        sets.disk.rename(FileSets.draftOf(set.directory()), FileSets.manifestOf(set.directory()));
         sets.disk.syncDirectory(sets.root);
-        Kept before = last.getAndUpdate(kept -> next.follows(kept) ? next : kept);
+        StoredSave before = last.getAndUpdate(kept -> next.follows(kept) ? next : kept);
         if (before != null) {
             (next.follows(before) ? before : next).set().releaseNow();
         }
-        maybeDeleteLeftovers(manifest.at());
+        maybeDeleteLeftovers(next.manifest().at());
+        lateWriters.dropSuspect();
+    }
+
+    /** The last save; null if there is none. A newer one may delete its files at any time. */
+    @Nullable
+    StoredSave last() {
+        return last.get();
     }
 
     /** The last save, for transfers; null if there is none. The caller releases it. */
     @Nullable
     OutgoingFiles share() {
-        Kept kept = last.get();
+        StoredSave kept = last.get();
         while (kept != null && !kept.set().maybeRetain()) { // A newer one has just replaced it.
             kept = last.get();
         }
@@ -200,13 +232,14 @@ public final class Saves {
 
     /** The size of the last save. */
     long bytes() {
-        Kept kept = last.get();
-        return kept == null ? 0 : kept.fileBytes();
+        StoredSave kept = last.get();
+        return kept == null ? 0 : kept.bytes();
     }
 
     /** Lets no further set count. */
     void close() {
         isClosed.set(true);
+        sets.fileWork.execute(lateWriters::dropSuspect);
     }
 
     boolean isClosed() {

@@ -26,9 +26,9 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
     }
 
     /** Gives the {@code DirectoryStateMachine} in {@code machine} its saves, before it recovers. Returns null if there is none. */
-    public @Nullable Saves maybeAttach(StoredGroup log, StateMachine<?> machine,
+    public @Nullable WorkingState<?> maybeAttach(StoredGroup log, StateMachine<?> machine,
             RandomGenerator random) {
-        WorkingState state = WorkingState.in(machine).orElse(null);
+        WorkingState<?> state = WorkingState.in(machine).orElse(null);
         if (state == null) {
             return null;
         }
@@ -36,7 +36,12 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
                 sets(log.group(), SAVES_SUFFIX, random.nextInt(Integer.MAX_VALUE), null),
                 log.mark().id());
         state.attach(saves);
-        return saves;
+        return state;
+    }
+
+    /** The record of a group's first state. It lies among the saves, so each release deletes it with the group. */
+    public FirstStateFile firstState(long group) {
+        return new FirstStateFile(sets(group, SAVES_SUFFIX, 0, null));
     }
 
     /** The position of the last save of a group that does not run. Blocks. */

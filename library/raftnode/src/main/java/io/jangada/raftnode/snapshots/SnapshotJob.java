@@ -95,8 +95,13 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
 
     private void log(Exception failure) {
         boolean isStopped = group.isStopped() || failure instanceof InterruptedIOException;
-        LOGGER.log(isStopped ? Level.DEBUG : group.level(Level.WARNING, "snapshot not written"),
-                "snapshot not written group=" + group.id(), failure);
+        Level level = isStopped ? Level.DEBUG : group.level(Level.WARNING, "snapshot not written");
+        String text = "snapshot not written group=" + group.id();
+        if (failure.getCause() instanceof BadSaveException refusal) { // Its stack says nothing about the application.
+            LOGGER.log(level, text + " reason=\"" + refusal.getMessage() + "\"");
+        } else {
+            LOGGER.log(level, text, failure);
+        }
     }
 
     private SendableSnapshot write(StateSnapshot state) throws IOException {

@@ -11,6 +11,7 @@ import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.NewerVersionException;
 import io.jangada.raftnode.SnapshotProgress;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +61,8 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private static final long SPARE_BYTES_MAX = 8 << 20;
 
     /** What the snapshots of all groups of a host share. {@code nodeLoop} only times the expiry of a {@link PartialSnapshot}. */
-    public record Shared(SnapshotDirectory directory, SnapshotSlots slots, Network network,
+    public record Shared(SnapshotDirectory directory, SnapshotSlots slots, SaveWatch watch,
+            Network network,
             EventLoop nodeLoop, Executor background) {}
 
     private record Restore(ReceivedSnapshot snapshot, Meters.Meter meter) {}
@@ -77,8 +80,11 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private final boolean isPersistent;
     /** Null if the state machine has only streams. */
     private final @Nullable FileSets sets;
-    /** Null unless the state is a {@code DirectoryState}. */
+    /** Both are null unless the state is a {@code DirectoryState}. */
     private final @Nullable Saves saves;
+    private final @Nullable SaveHealth health;
+    private final SaveWatch watch;
+    private final SnapshotRoom room;
     private final SaveTiming timing;
     private final Meters meters = new Meters();
     private final IncomingSnapshots incoming;
@@ -115,27 +121,38 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private List<GroupEvent.TakeSnapshot> waiting = new ArrayList<>();
 
     public Snapshots(Group group, Inbox inbox, Consumer<GroupEffect> effects, Shared host,
-            @Nullable FileSets sets, @Nullable Saves saves, boolean isPersistent,
+            @Nullable FileSets sets, @Nullable WorkingState<?> working, boolean isPersistent,
             AppliedIndex applied, GroupPeers peers, Agreement agreement, Bindings bindings) {
         this.group = group;
         this.inbox = inbox;
         this.effects = effects;
         this.sets = sets;
-        this.saves = saves;
         this.isPersistent = isPersistent;
         this.applied = applied;
         this.peers = peers;
         this.agreement = agreement;
         this.bindings = bindings;
+        saves = working == null ? null : working.saves();
+        health = working == null ? null : new SaveHealth(group, working, applied);
+        watch = host.watch();
         timing = new SaveTiming(group);
         slots = host.slots();
         store = host.directory().store();
         fileWork = host.directory().fileWork();
         countedFrom = applied.index();
+        room = new SnapshotRoom(store, applied, isPersistent, health);
         incoming = new IncomingSnapshots(group, inbox, applied, store, sets,
-                new PartialSnapshot(host.nodeLoop(), fileWork), meters);
+                new PartialSnapshot(host.nodeLoop(), fileWork), meters, room);
         outgoing = new OutgoingSnapshots(group, inbox, effects, host.network(), host.background(),
                 meters);
+    }
+
+    @Override
+    public void start() {
+        if (health != null) {
+            watch.add(health);
+            deleteBefore(countedFrom + 1); // The last save has the state of those streams.
+        }
     }
 
     public void step(GroupEvent.SnapshotEvent event) {
@@ -188,7 +205,8 @@ public final class Snapshots implements GroupPart, SnapshotSource {
 
     @Override
     public Snapshot snapshot() throws SnapshotTemporarilyUnavailableException {
-        Set<Long> members = peers.present();
+        // While saves fail, the last one still serves the members that it names.
+        Set<Long> members = saves != null && stateFailed ? Set.of() : peers.present();
         maybeOfferLastSave(members);
         SendableSnapshot newest = outgoing.newest();
         if (newest != null && isEnough(newest.at(), group.status().firstIndex() - 1, members)) {
@@ -203,14 +221,14 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         throw new SnapshotTemporarilyUnavailableException();
     }
 
-    /* A new save would hold up this leader's commands. */
+    /* A new save would hold up this leader's commands. While saves fail, even the first one helps, together with the log. */
     private void maybeOfferLastSave(Set<Long> members) {
         if (saves == null || sets == null || outgoing.newest() != null || outgoing.isStreamWanted()
-                || readFailed || writing) {
+                || readFailed || writing || (health != null && health.isLastSaveFlawed())) {
             return;
         }
         OutgoingFiles last = saves.share();
-        if (last != null && Generations.isPastStart(last.at().last())
+        if (last != null && (stateFailed || Generations.isPastStart(last.at().last()))
                 && isEnough(last.at(), group.status().firstIndex() - 1, members)) {
             outgoing.replace(last);
         } else if (last != null) {
@@ -321,6 +339,12 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         return meters.read();
     }
 
+    /** What keeps this member from saving, restarting or taking a snapshot. Any thread. */
+    public List<GroupProblem> problems() {
+        return Stream.concat(room.problem().stream(),
+                health == null ? Stream.empty() : health.problems().stream()).toList();
+    }
+
     private void begin(boolean isForPeer) {
         timing.clear();
         served = waiting;
@@ -381,7 +405,8 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private void notSaved(Exception failure, boolean isForPeer) {
         writing &= !isForPeer; // Otherwise an earlier job may still write its file.
         stateFailed = true;
-        if (saves != null) {
+        if (health != null) {
+            health.attempted(failure);
             timing.dueIn(RETRY_NANOS);
         }
         failed(failure);
@@ -398,6 +423,9 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     }
 
     private void durable(AppliedState at, boolean isForPeer) {
+        if (health != null) {
+            health.attempted(null);
+        }
         stateFailed = false;
         readFailed = false;
         madeIndex = isForPeer ? at.index() : madeIndex;
@@ -436,8 +464,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             throw new IOException("this member's program cannot read the snapshot", wrongProgram);
         }
         bindings.offered(offer.header().snapshot());
-        return incoming.receive(offer, isPersistent && (applied.index() > 0 || saves != null),
-                saves != null);
+        return incoming.receive(offer);
     }
 
     /** Records that the core has accepted the snapshot {@code id}. */
@@ -452,8 +479,8 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             throw new IllegalStateException("no file for the snapshot " + id);
         }
         restore = new Restore(taken, meters.begin(Step.RESTORING, id.index()));
-        // The state machine takes a set of files over, so only a stream can be sent on.
-        outgoing.replace(taken instanceof StreamSnapshot stream ? stream : null);
+        // The state machine takes a set of files over, so only a stream can be sent on. A directory state sends its save.
+        outgoing.replace(saves == null && taken instanceof StreamSnapshot stream ? stream : null);
         return taken;
     }
 
@@ -468,12 +495,16 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         countedFrom = done.snapshot().at().index();
         done.meter().close();
         done.snapshot().release();
+        if (saves != null) {
+            deleteBefore(countedFrom + 1);
+        }
     }
 
     /** Records that the group has stopped. A snapshot that the next start may need stays on the disk. */
     @Override
     public void stop() {
-        if (saves != null) {
+        if (saves != null && health != null) {
+            watch.remove(health);
             saves.close();
         }
         slots.leave(group.id());

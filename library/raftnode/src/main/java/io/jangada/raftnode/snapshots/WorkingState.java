@@ -1,30 +1,20 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.Command;
 import io.jangada.raftnode.DirectoryState;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.loops.Interrupts;
-import io.jangada.wal.disk.FileDisk;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,24 +23,27 @@ import org.jspecify.annotations.Nullable;
  * <p>The application needs paths of the real file system. If the host has another {@code Disk}, as in the test kit, the files pass through
  * a temporary directory. Belongs to the thread that calls the state machine.
  */
-public final class WorkingState {
+public final class WorkingState<R> {
     /** Finds a state behind wrappers, in the way of {@code SessionSearch}. */
-    private static final ThreadLocal<@Nullable List<WorkingState>> FOUND = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable List<WorkingState<?>>> FOUND = new ThreadLocal<>();
 
-    private final DirectoryState<?> state;
-    /** Sorted, so that equal tables give equal files. */
-    private final Map<Bytes, Bytes> rows = new TreeMap<>(
-            Comparator.comparing(Bytes::asByteBuffer));
+    private final DirectoryState<R> state;
+    private final SavedSessions sessions = new SavedSessions();
+    private DirectoryProbe.Listener listener = new DirectoryProbe.Listener() {};
     private @Nullable Saves saves;
+    /** Whether the state has loaded an empty directory, and has got no command since. */
+    private boolean isEmpty;
+    /** Written by the state machine's thread, read by any thread. */
+    private volatile @Nullable SaveCall lastCall;
 
-    public WorkingState(DirectoryState<?> state) {
+    public WorkingState(DirectoryState<R> state) {
         this.state = state;
     }
 
     /** The state that {@link StateMachine#isPersistent} of {@code machine} reaches. */
-    static Optional<WorkingState> in(StateMachine<?> machine) {
-        List<WorkingState> outer = FOUND.get();
-        List<WorkingState> found = new ArrayList<>();
+    static Optional<WorkingState<?>> in(StateMachine<?> machine) {
+        List<WorkingState<?>> outer = FOUND.get();
+        List<WorkingState<?>> found = new ArrayList<>();
         FOUND.set(found);
         try {
             return machine.isPersistent() ? found.stream().findFirst() : Optional.empty();
@@ -61,7 +54,7 @@ public final class WorkingState {
 
     /** Reports this state to the search of this thread, if there is one. */
     public void reached() {
-        List<WorkingState> found = FOUND.get();
+        List<WorkingState<?>> found = FOUND.get();
         if (found != null) {
             found.add(this);
         }
@@ -76,7 +69,7 @@ public final class WorkingState {
         saves = next;
     }
 
-    private Saves saves() {
+    public Saves saves() {
         if (saves == null) {
             throw new IllegalStateException(
                     "no host has found the DirectoryStateMachine: let a state machine around it"
@@ -85,7 +78,7 @@ public final class WorkingState {
         return saves;
     }
 
-    /** Loads the last save, and returns its position. Without one, the application's data stays until the group has a state for it. */
+    /** Loads the last save, and returns its position. Without one that the log continues, the application's data stays until the group has a state for it. */
     public AppliedState recover() throws IOException {
         AppliedState at = saves().open();
         if (at.index() > 0) {
@@ -101,117 +94,128 @@ public final class WorkingState {
     }
 
     public void restore(AppliedState at, InputStream in) throws IOException {
-        saves().replace(at, (disk, directory) -> FileTree.readFrom(in, disk, directory));
+        saves().replace(at, (disk, directory) -> TreeStream.read(in, disk, directory));
         load();
     }
 
-    /** Writes an application's {@code directory} as {@link #restore} reads it. */
-    public static void writeAsStream(Path directory, OutputStream out) throws IOException {
-        FileTree.scan(directory.toRealPath(), 0).withChecksums(() -> false).writeTo(out);
-    }
-
-    /** Loads the last save. The application gets a copy: through a hard link, it could change the only durable state. */
+    /** Loads the last save. The application gets a copy of each file that it may change, because the save is the only durable state. */
     public void load() throws IOException {
         Path scratch = newScratch();
         try {
-            FileTree copy = saves().copyLastTo(scratch);
-            loadRows(scratch.resolve(FileTree.SESSIONS));
-            try {
-                state.load(copy.state());
-            } catch (Exception own) {
-                throw new IOException("the state machine's load() has failed"
-                        + (copy.isEmpty()
-                                ? " for an empty directory, which stands for the first state: "
-                                : ": ")
-                        + own, own);
-            }
+            FileTree copy = saves().copyLastTo(scratch, state::neverChanges);
+            sessions.load(scratch.resolve(FileTree.SESSIONS));
+            load(copy);
         } finally {
-            Interrupts.clear();
             FileSets.deleteOrLog(FileTree.REAL_DISK, scratch);
         }
     }
 
-    /** Lets the application save, and notes the sizes of its files before the next command can append to them. */
-    public StateSnapshot save(AppliedState at) throws IOException {
-        Path scratch = newScratch();
-        boolean isKept = false;
+    void load(FileTree copy) throws IOException {
+        awaitLastCall();
+        listener.loading();
         try {
-            Path directory = Files.createDirectories(scratch.resolve(FileTree.STATE));
-            callSave(directory);
-            FileTree tree = FileTree.scan(directory, saveRows(scratch.resolve(FileTree.SESSIONS)));
-            isKept = isOnRealDisk();
-            return isKept ? new Save(saves(), scratch, at, tree) : saves().begin(at, tree::copyTo);
+            state.load(copy.state());
+            isEmpty = copy.isEmpty();
+        } catch (Exception own) {
+            throw new IOException("the state machine's load() has failed"
+                    + (copy.isEmpty()
+                            ? " for an empty directory, which stands for the first state: "
+                            : ": ")
+                    + own, own);
         } finally {
-            if (!isKept) {
+            Interrupts.clear();
+        }
+    }
+
+    public R apply(Command command) throws IOException {
+        isEmpty = false;
+        try {
+            state.beforeApply(command.id());
+            R result = state.apply(command.data());
+            listener.applied(command, result);
+            return result;
+        } catch (IOException | RuntimeException own) {
+            throw own;
+        } catch (Exception own) {
+            throw new IOException(own);
+        } finally {
+            Interrupts.clear();
+        }
+    }
+
+    /** Lets the application save, unless an earlier save shows that it writes late. */
+    public StateSnapshot save(AppliedState at) throws IOException {
+        saves().lateWriters.check();
+        StoredSave last = saves().last();
+        if (last != null) {
+            last.checkComplete(last.list());
+        }
+        Path directory = saves().isOnRealDisk() ? saves().newDirectory() : saves().sets.newPath();
+        SaveCall call = callSave(saves().isOnRealDisk() ? directory : newTemporary());
+        Save save = new Save(saves(), directory, at, call, state.isComparable());
+        if (!saves().isOnRealDisk() && call.end().isDone()) {
+            try {
+                save.await(() -> false); // Otherwise a simulated crash would leave the temporary directory behind.
+            } catch (IOException failed) {
+                save.close();
+                throw failed;
+            }
+        }
+        return save;
+    }
+
+    /** Deletes {@code scratch} if the call fails. */
+    SaveCall callSave(Path scratch) throws IOException {
+        SaveCall call = null;
+        try {
+            awaitLastCall();
+            call = new SaveCall(state, scratch, sessions.save(scratch.resolve(FileTree.SESSIONS)),
+                    isEmpty);
+            lastCall = call;
+            return call;
+        } finally {
+            if (call == null) {
                 FileSets.deleteOrLog(FileTree.REAL_DISK, scratch);
             }
         }
     }
 
-    private void callSave(Path directory) throws IOException {
-        try {
-            state.save(directory);
-        } catch (Exception own) {
-            throw new IOException("the state machine's save() has failed: " + own, own);
-        } finally {
-            Interrupts.clear();
+    private void awaitLastCall() throws IOException {
+        SaveCall call = lastCall;
+        if (call != null) {
+            call.awaitEnd();
         }
+    }
+
+    /** The save whose files the application is still writing. Any thread. */
+    Optional<SaveCall> unfinishedCall() {
+        return Optional.ofNullable(lastCall).filter(call -> !call.end().isDone());
     }
 
     private Path newScratch() throws IOException {
-        return isOnRealDisk() ? saves().newDirectory() : Files.createTempDirectory("jangada-state");
+        return saves().isOnRealDisk() ? saves().newDirectory() : newTemporary();
     }
 
-    private boolean isOnRealDisk() {
-        return saves().sets.disk instanceof FileDisk;
+    static Path newTemporary() throws IOException {
+        return Files.createTempDirectory("jangada-state");
     }
 
-    public void changeRows(Map<Bytes, Bytes> put, Set<Bytes> deleted) {
-        rows.putAll(put);
-        deleted.forEach(rows::remove);
+    /** See {@link DirectoryState#neverChanges}. Any thread. */
+    boolean neverChanges(Path file) {
+        return state.neverChanges(file);
     }
 
-    public void readRows(BiConsumer<Bytes, Bytes> reader) {
-        rows.forEach(reader);
+    boolean isEmpty() {
+        return isEmpty;
     }
 
-    /** Returns the size of the file; 0 if it needs none. The manifest has its version and its checksum. */
-    private long saveRows(Path file) throws IOException {
-        if (rows.isEmpty()) {
-            return 0;
-        }
-        try (var out = new DataOutputStream(
-                new BufferedOutputStream(Files.newOutputStream(file)))) {
-            out.writeInt(rows.size());
-            for (Map.Entry<Bytes, Bytes> row : rows.entrySet()) {
-                for (Bytes field : List.of(row.getKey(), row.getValue())) {
-                    out.writeInt(field.size());
-                    out.write(field.toByteArray());
-                }
-            }
-        }
-        return Files.size(file);
+    public SavedSessions sessions() {
+        return sessions;
     }
 
-    private void loadRows(Path file) throws IOException {
-        rows.clear();
-        if (FileTree.REAL_DISK.exists(file)) {
-            try (var in = new DataInputStream(
-                    new BufferedInputStream(Files.newInputStream(file)))) {
-                for (int left = in.readInt(); left > 0; left--) {
-                    rows.put(readField(in), readField(in));
-                }
-            }
-        }
-    }
-
-    private static Bytes readField(DataInputStream in) throws IOException {
-        int size = in.readInt();
-        byte[] field = in.readNBytes(Math.max(0, size));
-        if (field.length != size) {
-            throw new InvalidFilesException(
-                    "a row of sessions has " + field.length + " bytes, not " + size);
-        }
-        return Bytes.wrap(field);
+    /** Gives the test kit access to this state, and tells {@code watcher} of each later call. */
+    public DirectoryProbe probe(DirectoryProbe.Listener watcher) {
+        listener = watcher;
+        return new SampledState(this);
     }
 }

@@ -46,6 +46,19 @@ class FileTreeTest {
         assertThatThrownBy(() -> stream(many)).hasMessageContaining("to 10485760");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"state/", "state/c", "unlisted"})
+    void aLinkMustFollowItsFile(String original) throws IOException {
+        byte[] encoded = new Manifest(0, 0, AppliedState.NONE,
+                List.of(new Manifest.Item("state/", 0, 0),
+                        new Manifest.Item("state/b", 0, 0, original),
+                        new Manifest.Item("state/c", 0, 0)),
+                true).encode().toByteArray();
+
+        assertThatThrownBy(() -> unpack(encoded))
+                .hasMessageContaining("each link must follow its file");
+    }
+
     @Test
     void otherStreamsAreRefused() throws IOException {
         byte[] flat = new Manifest(0, 0, AppliedState.NONE, List.of()).encode().toByteArray();
@@ -60,17 +73,17 @@ class FileTreeTest {
     void eachDamagedByteIsFound(@TempDir Path state) throws IOException {
         Files.writeString(state.resolve("file"), "content");
         var out = new ByteArrayOutputStream();
-        WorkingState.writeAsStream(state, out);
+        TreeStream.writeDirectory(state, out);
         for (int at = 0; at < out.size(); at++) {
             byte[] damaged = out.toByteArray();
             damaged[at] ^= 1;
-            assertThatThrownBy(() -> FileTree.readFrom(new ByteArrayInputStream(damaged),
+            assertThatThrownBy(() -> TreeStream.read(new ByteArrayInputStream(damaged),
                     new MemoryDisk(), DIRECTORY)).isInstanceOf(InvalidFilesException.class);
         }
     }
 
     private void unpack(byte[] stream) throws IOException {
-        FileTree.readFrom(new ByteArrayInputStream(stream), disk, DIRECTORY);
+        TreeStream.read(new ByteArrayInputStream(stream), disk, DIRECTORY);
     }
 
     private static byte[] stream(String... names) throws IOException {

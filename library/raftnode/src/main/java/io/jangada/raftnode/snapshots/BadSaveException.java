@@ -1,0 +1,28 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** A state's save has returned before its files were complete, or looks as if it had. The message names the remedy. */
+final class BadSaveException extends IOException {
+    private static final long serialVersionUID = 1;
+    private static final String REMEDY = "wait for that thread in save(), or implement DirectoryState.saveAsync";
+
+    private BadSaveException(String message) {
+        super(message);
+    }
+
+    static BadSaveException blank() {
+        return new BadSaveException(
+                "the save has written nothing, or only empty files. If that is the whole state, return true from"
+                        + " DirectoryState.maySaveNothing. If another thread writes the files, "
+                        + REMEDY);
+    }
+
+    static BadSaveException late(Path file) {
+        return new BadSaveException("the file " + file.toString().replaceAll("\\p{Cc}", "?")
+                + " was written after its save had ended. If another thread of the state writes it, "
+                + REMEDY);
+    }
+}

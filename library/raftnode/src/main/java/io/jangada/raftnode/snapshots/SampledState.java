@@ -1,0 +1,112 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import io.jangada.raftnode.Command;
+import io.jangada.raftnode.loops.OwnCode;
+import io.jangada.raftnode.status.internal.DirectoryProbe;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** See {@link DirectoryProbe}. */
+record SampledState(WorkingState<?> working) implements DirectoryProbe {
+
+    @Override
+    public Optional<Sample> save(Duration within, Action meanwhile) throws IOException {
+        boolean isFirst = working.isEmpty();
+        Path scratch = WorkingState.newTemporary();
+        SaveCall call = OwnCode.attempt(() -> working.callSave(scratch), ignored -> {})
+                .orElse(null);
+        if (call == null) {
+            return Optional.empty();
+        }
+        Sample sample = null;
+        try {
+            meanwhile.run();
+            call.end().get(within.toNanos(), TimeUnit.NANOSECONDS);
+            sample = new Taken(working, call, call.await().withChecksums(() -> false), isFirst);
+            return Optional.of(sample);
+        } catch (ExecutionException | CancellationException own) {
+            return Optional.empty();
+        } catch (TimeoutException unfinished) {
+            call.end().cancel(false);
+            throw new IOException(
+                    "the result of saveAsync is not done after " + within.toSeconds() + " s",
+                    unfinished);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while the state saved");
+        } finally {
+            if (sample == null) {
+                call.delete();
+            }
+        }
+    }
+
+    @Override
+    public @Nullable Object apply(Command command) throws IOException {
+        return working.apply(command);
+    }
+
+    /** @param isFirst whether an empty directory stands for this state */
+    private record Taken(WorkingState<?> working, SaveCall call, FileTree tree,
+            boolean isFirst) implements Sample {
+        @Override
+        public boolean hasContentOf(Sample other) {
+            return other instanceof Taken taken && content().equals(taken.content());
+        }
+
+        private List<Manifest.Item> content() {
+            return tree.withoutLinks().items().stream()
+                    .filter(item -> item.name().startsWith(FileTree.STATE)).toList();
+        }
+
+        @Override
+        public Map<String, Object> files() {
+            return call.listing().names().stream()
+                    .collect(Collectors.toMap(name -> name, call.listing()::identity));
+        }
+
+        @Override
+        public void verify() throws IOException {
+            call.checkComplete();
+            try {
+                for (Manifest.Item item : tree.items()) {
+                    tree.verify(item);
+                }
+            } catch (InvalidFilesException | NoSuchFileException changed) {
+                throw new IOException(Saves.explain(changed) + ". " + SaveHealth.LINK_RULE,
+                        changed);
+            }
+        }
+
+        @Override
+        public void load() throws IOException {
+            Path scratch = WorkingState.newTemporary();
+            try {
+                working.load(isFirst
+                        ? FileTree.createEmpty(FileTree.REAL_DISK, scratch)
+                        : tree.copyForLoad(scratch, working::neverChanges,
+                                Listing.of(tree.state())));
+            } finally {
+                FileSets.deleteOrLog(FileTree.REAL_DISK, scratch);
+            }
+        }
+
+        @Override
+        public void delete() {
+            call.delete();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.raftnode.DirectoryState;
+import io.jangada.raftnode.loops.Interrupts;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** One call of {@link DirectoryState#saveAsync}, and the files that it writes on the real file system. Thread-safe. The methods block. */
+final class SaveCall {
+    private static final String PINS = "pins";
+
+    /** Has the application's directory and the sessions. */
+    final Path scratch;
+    private final Path directory;
+    private final long sessionsBytes;
+    private final boolean mayBeBlank;
+    private final Future<?> end;
+    /** The files at the return, and later at the end. Written by the thread in {@link #await}, read by any thread. */
+    private volatile Listing listing;
+    /** The shared files at the return; null once the listing is final. Belongs to the thread in {@link #await}. */
+    private @Nullable Listing pins;
+
+    /** Makes the call, and notes the sizes of the files before the next command can append to them. Only the state machine's thread. */
+    SaveCall(DirectoryState<?> state, Path scratch, long sessionsBytes, boolean isStateEmpty)
+            throws IOException {
+        this.scratch = scratch;
+        this.sessionsBytes = sessionsBytes;
+        directory = Files.createDirectories(scratch.resolve(FileTree.STATE));
+        try {
+            mayBeBlank = isStateEmpty || state.maySaveNothing();
+            end = requireNonNull(state.saveAsync(directory), "saveAsync has returned null");
+        } catch (Exception own) {
+            throw failure(own);
+        } finally {
+            Interrupts.clear();
+        }
+        boolean isDone = end.isDone();
+        try {
+            listing = Listing.of(directory);
+            pins = isDone ? null : listing.pinShared(scratch, scratch.resolve(PINS));
+        } catch (IOException failed) {
+            awaitEnd(); // The caller deletes the directory.
+            throw failed;
+        }
+    }
+
+    private static IOException failure(@Nullable Throwable own) {
+        return new IOException("the state machine's save() has failed: " + own, own);
+    }
+
+    /** Waits for the files, and returns them without their checksums. One thread at a time. */
+    FileTree await() throws IOException {
+        Optional<Throwable> failed = awaitEnd();
+        if (failed.isPresent()) {
+            throw failure(failed.get());
+        }
+        if (pins != null) {
+            listing = Listing.of(directory).withSizesOf(pins);
+            pins = null;
+            FileSets.deleteOrLog(FileTree.REAL_DISK, scratch.resolve(PINS));
+        }
+        List<Manifest.Item> items = listing.items(sessionsBytes);
+        if (listing.isBlank() && !mayBeBlank) {
+            throw BadSaveException.blank();
+        }
+        return new FileTree(FileTree.REAL_DISK, directory, items, false);
+    }
+
+    /** Waits until the application no longer writes, and returns its failure. */
+    Optional<Throwable> awaitEnd() throws InterruptedIOException {
+        try {
+            end.get();
+            return Optional.empty();
+        } catch (ExecutionException | CancellationException failed) {
+            return Optional.of(Objects.requireNonNullElse(failed.getCause(), failed));
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while the state saved");
+        }
+    }
+
+    Future<?> end() {
+        return end;
+    }
+
+    Listing listing() {
+        return listing;
+    }
+
+    /** Throws if somebody has added to the files since {@link #await}. */
+    void checkComplete() throws IOException {
+        Optional<String> late = Listing.of(directory).additionSince(listing);
+        if (late.isPresent()) {
+            throw BadSaveException.late(scratch.resolve(late.get()));
+        }
+    }
+
+    /** Throws if a file has changed without growing since {@link #await}. Its checksum may then cover a later command. */
+    void checkNotOverwritten() throws IOException {
+        Listing now = Listing.of(directory);
+        for (String name : listing.names()) {
+            if (now.isOverwrittenSince(listing, name)) {
+                throw new InvalidFilesException("the file " + name + " has changed since its save. "
+                        + SaveHealth.LINK_RULE);
+            }
+        }
+    }
+
+    void delete() {
+        FileSets.deleteOrLog(FileTree.REAL_DISK, scratch);
+    }
+}

@@ -1,0 +1,203 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import io.jangada.raftnode.GroupProblem;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.state.AppliedIndex;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.status.internal.MemberDetails;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out, while a member runs, whether its directory state could restart, save, and take a snapshot. The {@link SaveWatch} calls it on one
+ * background thread at a time. Any thread may read the problems.
+ */
+final class SaveHealth {
+    static final String LINK_RULE = "A state must not overwrite a file that its save has linked, or for which neverChanges returns true";
+    private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
+    private static final long INSPECTION_NANOS = Duration.ofSeconds(10).toNanos();
+    /** So long after its last command or save, a state may still change files in the background. */
+    private static final long SETTLE_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final Duration UNFINISHED_MAX = Duration.ofMinutes(10);
+
+    private final Group group;
+    private final WorkingState<?> working;
+    private final Saves saves;
+    private final AppliedIndex applied;
+    private @Nullable Path inspected;
+    /** The files of that save when they were last found intact. */
+    private Listing intact = Listing.EMPTY;
+    private SaveSpace space = SaveSpace.NONE;
+    /** The files of that save that were no links to the state's own. The next save probably writes as much. */
+    private long writtenBytes;
+    private long inspectedNanos;
+    private long seenIndex;
+    private long activeNanos;
+    private Optional<SaveCall> unfinished = Optional.empty();
+    private long unfinishedNanos;
+    /** These three are written by the watch, and read by any thread. */
+    private volatile @Nullable String flaw;
+    private volatile @Nullable String shortage;
+    private volatile boolean hangs;
+    /** Written by the node loop, read by any thread. */
+    private volatile @Nullable Exception failure;
+
+    SaveHealth(Group group, WorkingState<?> working, AppliedIndex applied) {
+        this.group = group;
+        this.working = working;
+        this.applied = applied;
+        saves = working.saves();
+    }
+
+    /** Records how the last attempt to save has ended; null stands for a success. */
+    void attempted(@Nullable Exception failed) {
+        failure = failed;
+    }
+
+    /** Lists the files of the last save if they may have changed, so an idle group costs nothing while space is plentiful. Blocks. */
+    void maybeInspect(boolean isSpaceTight) {
+        long nowNanos = group.nanos();
+        checkUnfinished(nowNanos);
+        StoredSave last = saves.last();
+        if (last == null) {
+            return;
+        }
+        boolean isNew = !last.set().directory().equals(inspected);
+        if (isNew || applied.index() != seenIndex || flaw != null || isSpaceTight) {
+            seenIndex = applied.index();
+            activeNanos = nowNanos;
+        }
+        if (isNew) {
+            inspected = last.set().directory();
+            intact = last.first();
+            writtenBytes = last.tree().bytes(name -> !last.first().isShared(name));
+        }
+        if (isNew || (nowNanos - inspectedNanos >= INSPECTION_NANOS
+                && nowNanos - activeNanos < SETTLE_NANOS)) {
+            inspectedNanos = nowNanos;
+            inspect(last);
+        }
+    }
+
+    private void checkUnfinished(long nowNanos) {
+        Optional<SaveCall> call = working.unfinishedCall();
+        if (call.isEmpty() || !call.equals(unfinished)) {
+            unfinished = call;
+            unfinishedNanos = nowNanos;
+        }
+        hangs = nowNanos - unfinishedNanos > UNFINISHED_MAX.toNanos();
+    }
+
+    private void inspect(StoredSave last) {
+        try {
+            Listing now = last.list();
+            space = SaveSpace.of(last.tree(), now, working::neverChanges);
+            last.checkComplete(now);
+            last.verifyChanges(intact, now);
+            intact = now;
+            flaw = null;
+        } catch (BadSaveException late) {
+            flawed(last, Saves.explain(late));
+        } catch (InvalidFilesException | NoSuchFileException damaged) {
+            flawed(last, Saves.explain(damaged) + ". " + LINK_RULE
+                    + ". RaftNode.takeSnapshot replaces the save");
+        } catch (IOException | RuntimeException failed) { // The disk, or the application's neverChanges.
+            flawed(last, failed.toString());
+        }
+    }
+
+    private void flawed(StoredSave save, String why) {
+        if (save.equals(saves.last())) { // Otherwise a newer save has just deleted it.
+            flaw = logIfNew(flaw, Level.ERROR,
+                    "the member cannot restart from its last save " + inspected + ": " + why);
+        }
+    }
+
+    SaveSpace space() {
+        return space;
+    }
+
+    /** @param hostGrowthBytes the space that a restart takes for good in all groups of the host */
+    void checkSpace(long freeBytes, long hostGrowthBytes) {
+        long restartBytes = space.copiedBytes() + hostGrowthBytes - space.growthBytes();
+        boolean hasPeers = AppliedMembership.ids(group.status().confState()).size() > 1;
+        long nextBytes = hasPeers
+                ? space.bytes() + space.toLoadSuccessor(space.copiedBytes())
+                : writtenBytes;
+        List<String> purposes = new ArrayList<>();
+        if (restartBytes > freeBytes) {
+            purposes.add("restart");
+        }
+        if (nextBytes > freeBytes) {
+            purposes.add(hasPeers ? "take a leader's snapshot" : "save");
+        }
+        shortage = purposes.isEmpty()
+                ? null
+                : logIfNew(shortage, Level.WARNING,
+                        SaveSpace.shortage(String.join(" or ", purposes),
+                                Math.max(restartBytes, nextBytes), freeBytes));
+    }
+
+    private String logIfNew(@Nullable String before, Level level, String problem) {
+        if (before == null && !saves.isClosed()) {
+            LOGGER.log(group.level(level, "a directory state has a problem"),
+                    problem + " group=" + group.id());
+        }
+        return problem;
+    }
+
+    /**
+     * The free space that the load of a received save needs beside that save. Any thread. Blocks.
+     *
+     * @param manifest null for a stream of {@code bytes}, whose files are unknown
+     */
+    long bytesToLoad(@Nullable Manifest manifest, long bytes) throws IOException {
+        long copiedBytes = manifest == null || !saves.isOnRealDisk()
+                ? bytes
+                : manifest.files().stream()
+                        .filter(item -> !FileTree.passes(item.name(), working::neverChanges))
+                        .mapToLong(Manifest.Item::bytes).sum();
+        StoredSave last = saves.last();
+        return last == null
+                ? copiedBytes
+                : SaveSpace.of(last.tree(), last.list(), working::neverChanges)
+                        .toLoadSuccessor(copiedBytes);
+    }
+
+    boolean isLastSaveFlawed() {
+        return flaw != null;
+    }
+
+    List<GroupProblem> problems() {
+        List<GroupProblem> problems = new ArrayList<>();
+        Consumer<String> saveFailed = why -> problems
+                .add(new MemberDetails.Problem(GroupProblem.SAVE_FAILED, why));
+        if (applied.index() == 0 && !saves.reachesLog(0)) {
+            saveFailed.accept("the last save is missing in " + saves.root()
+                    + ", so the state keeps its own files until a leader sends"
+                    + " a save. Without a leader, put the save back, or make those files the first state of a new group");
+        }
+        Optional.ofNullable(flaw).ifPresent(saveFailed);
+        Optional.ofNullable(failure)
+                .map(failed -> "the log grows until a save succeeds: " + failed.getMessage())
+                .ifPresent(saveFailed);
+        if (hangs) {
+            saveFailed.accept("the log grows, because the result of saveAsync is not done after "
+                    + UNFINISHED_MAX.toMinutes() + " minutes");
+        }
+        Optional.ofNullable(shortage).ifPresent(
+                why -> problems.add(new MemberDetails.Problem(GroupProblem.DISK_LOW, why)));
+        return problems;
+    }
+}

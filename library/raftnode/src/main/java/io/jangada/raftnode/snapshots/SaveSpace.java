@@ -1,0 +1,38 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import java.nio.file.Path;
+import java.util.function.Predicate;
+
+/**
+ * The disk space that a save needs. Immutable.
+ *
+ * @param bytes the size of all its files
+ * @param copiedBytes the files that a load copies
+ * @param growthBytes those of them that the working copy now shares with the save, so that a load takes their space for good
+ * @param unsharedBytes the files that only the save has, so that its deletion frees their space
+ */
+record SaveSpace(long bytes, long copiedBytes, long growthBytes, long unsharedBytes) {
+
+    static final SaveSpace NONE = new SaveSpace(0, 0, 0, 0);
+
+    static SaveSpace of(FileTree tree, Listing now, Predicate<Path> neverChanges) {
+        Predicate<String> isCopied = Predicate.not(tree.linkable(neverChanges, now)::contains);
+        FileTree loaded = tree.forLoad(neverChanges);
+        return new SaveSpace(tree.bytes(name -> true), loaded.bytes(isCopied),
+                loaded.bytes(isCopied.and(now::isShared)),
+                tree.bytes(name -> !now.isShared(name)));
+    }
+
+    /** The free space for the copies of a successor's load. This save is deleted before that load. */
+    long toLoadSuccessor(long successorCopiedBytes) {
+        return Math.max(0, successorCopiedBytes - unsharedBytes);
+    }
+
+    /** Says that the free space is not enough for {@code purpose}. */
+    static String shortage(String purpose, long neededBytes, long freeBytes) {
+        return "the member needs " + neededBytes + " bytes of free disk space to " + purpose
+                + ", and has " + freeBytes
+                + ": free or add " + (neededBytes - freeBytes) + " bytes";
+    }
+}

@@ -1,0 +1,52 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.status.internal;
+
+import io.jangada.raftnode.Command;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The test kit's access to a {@code DirectoryState}, past the host's own saves. Only for a cluster on one thread, between two tasks. */
+public interface DirectoryProbe {
+    /** Follows the calls of the state. */
+    interface Listener {
+        default void applied(Command command, @Nullable Object result) {}
+
+        default void loading() {}
+    }
+
+    interface Action {
+        void run() throws IOException;
+    }
+
+    /** A save in a temporary directory, which keeps its links to the state's own files. */
+    interface Sample {
+        /** Whether both samples have the same names and contents, apart from the sessions. */
+        boolean hasContentOf(Sample other);
+
+        /** By name, a value that is equal for the hard links of one file. */
+        Map<String, Object> files();
+
+        /** Throws if the state has added or overwritten a file. */
+        void verify() throws IOException;
+
+        /** Lets the state load this sample, as a start would. */
+        void load() throws IOException;
+
+        void delete();
+    }
+
+    /**
+     * Lets the state save, and runs {@code meanwhile} before it waits for the files.
+     * The result is empty if the state itself reports a failure.
+     *
+     * @throws IOException if the host would refuse the save, or the save does not end {@code within} real time
+     */
+    Optional<Sample> save(Duration within, Action meanwhile) throws IOException;
+
+    /** Applies {@code command} again, and returns its result. */
+    @Nullable
+    Object apply(Command command) throws IOException;
+}
