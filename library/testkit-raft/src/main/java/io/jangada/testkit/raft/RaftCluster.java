@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  * same seed and the same calls give the same run. For one thread.
  *
  * <p>The cluster compares its members while time passes, by the bytes of their snapshots. If two
- * states differ after the same entry, the waiting call or {@link #close} throws an {@link AssertionError}.
+ * states differ after the same entry, the waiting call or {@link #close} throws an {@link AssertionError}. The same holds
+ * for a {@link io.jangada.raftnode.DirectoryState} that could not restart: see {@link #stopCheckingSaves}.
  *
  * @param <R> the result of a command
  * @param <S> the state that tests examine
@@ -303,6 +304,14 @@ public final class RaftCluster<R, S> implements AutoCloseable {
     /** Ends the comparisons in this group, for a state machine that writes equal states in different ways. */
     public void stopComparing() {
         group.stopComparing();
+    }
+
+    /**
+     * Ends the checks of this group's {@link io.jangada.raftnode.DirectoryState}s, for a test that counts their calls. Those checks let each
+     * state save a few times. At {@link #close}, they load these saves and apply up to 128 commands again, so close your storage afterwards.
+     */
+    public void stopCheckingSaves() {
+        group.stopCheckingSaves();
     }
 
     /** Advances the virtual time by {@code span}. */

@@ -40,6 +40,10 @@ final class StateHistory {
         isOver = true;
     }
 
+    boolean isOver() {
+        return isOver;
+    }
+
     void forget(long member) {
         checkedIndexes.remove(member);
     }

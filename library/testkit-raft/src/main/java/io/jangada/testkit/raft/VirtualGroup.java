@@ -10,6 +10,7 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,8 +31,11 @@ final class VirtualGroup<R, S> {
     private final UnaryOperator<GroupConfig.Builder> options;
     private final Map<Long, Running<R, S>> running = new TreeMap<>();
     private final StateHistory history;
+    /** The mistakes that showed when a member ended. The next waiting call throws the first one. */
+    private final List<AssertionError> mistakes = new ArrayList<>();
+    private boolean checksSaves = true;
 
-    record Running<R, S>(RaftNode<R> node, S state, StateMachine<R> machine) {}
+    record Running<R, S>(RaftNode<R> node, S state, StateMachine<R> machine, SaveChecks saves) {}
 
     VirtualGroup(long number, LongFunction<S> states, Function<S, StateMachine<R>> machines,
             UnaryOperator<GroupConfig.Builder> options) {
@@ -55,9 +59,8 @@ final class VirtualGroup<R, S> {
         S state = states.apply(self.id());
         StateMachine<R> machine = machines.apply(state);
         try {
-            running.put(self.id(),
-                    new Running<>(host.start(options.apply(config.limits(LIMITS)).build(), machine),
-                            state, machine));
+            RaftNode<R> node = host.start(options.apply(config.limits(LIMITS)).build(), machine);
+            running.put(self.id(), new Running<>(node, state, machine, new SaveChecks(node)));
         } catch (IOException refused) {
             throw new UncheckedIOException("member " + self.id() + " does not start", refused);
         }
@@ -68,6 +71,7 @@ final class VirtualGroup<R, S> {
         Running<R, S> gone = running.remove(member);
         if (gone != null) {
             CompletableFuture<?> unusedEnd = gone.node().stop();
+            gone.saves().end().ifPresent(mistakes::add);
         }
         history.forget(member);
     }
@@ -93,8 +97,30 @@ final class VirtualGroup<R, S> {
         history.stop();
     }
 
-    /** See {@link StateHistory#check}. */
-    void compare(boolean isLast) {
-        running.values().forEach(member -> history.check(member.node(), member.machine(), isLast));
+    void stopCheckingSaves() {
+        checksSaves = false;
+        mistakes.clear();
+        running.values().forEach(member -> member.saves().stop());
+    }
+
+    /** Throws the first finding of the {@link SaveChecks} or the {@link StateHistory}. */
+    void check(boolean isLast) {
+        try {
+            if (!mistakes.isEmpty()) {
+                throw mistakes.getFirst();
+            }
+            if (checksSaves) {
+                running.values().forEach(member -> member.saves().maybeSave());
+            }
+            running.values()
+                    .forEach(member -> history.check(member.node(), member.machine(), isLast));
+            if (checksSaves && isLast) {
+                running.values().forEach(member -> member.saves().rehearse(!history.isOver()));
+            }
+        } catch (AssertionError finding) {
+            stopCheckingSaves(); // Further findings would follow from this one.
+            history.stop();
+            throw finding;
+        }
     }
 }

@@ -152,7 +152,7 @@ final class VirtualHosts {
     /** Advances the time until {@code reached} holds, but at most by {@code span}. Compares the members after each task. */
     boolean runUntil(BooleanSupplier reached, Duration span) {
         return loops.runUntil(() -> {
-            groups.values().forEach(group -> group.compare(false));
+            groups.values().forEach(group -> group.check(false));
             return reached.getAsBoolean();
         }, span);
     }
@@ -162,7 +162,7 @@ final class VirtualHosts {
         try {
             runUntil(() -> groups.values().stream().allMatch(VirtualGroup::isLevel),
                     Duration.ofSeconds(1));
-            groups.values().forEach(group -> group.compare(true));
+            groups.values().forEach(group -> group.check(true));
         } finally {
             List.copyOf(running.keySet()).forEach(this::stop);
         }

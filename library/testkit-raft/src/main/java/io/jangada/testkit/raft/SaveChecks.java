@@ -1,0 +1,182 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.testkit.raft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.raftnode.Command;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.status.internal.DirectoryProbe;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the mistakes of one member's {@code DirectoryState} that only a later restart would show. It lets the state save after the first
+ * commands, and keeps those saves. At the end of the test, it loads each one, and applies its later commands again. For one thread.
+ */
+final class SaveChecks implements DirectoryProbe.Listener {
+    /** The saves come after 0, 1, 2, 4 and so on up to this many commands, so a long test pays little. */
+    private static final int COMMANDS_MAX = 128;
+    private static final String LOAD_RULE = ". load() must drop all old data, even for an empty directory, and a save must have the whole state of the moment of its call";
+    private static final Pattern IDENTITY_HASH = Pattern.compile("@\\p{XDigit}+");
+
+    /** @param text the result when it was returned; the object may change later */
+    private record Applied(Command command, @Nullable Object result, String text) {}
+
+    private record Saved(DirectoryProbe.Sample sample, List<Applied> later) {}
+
+    private final RaftNode<?> node;
+    private final List<Saved> saves = new ArrayList<>();
+    /** Null for another kind of state, and once the checks have stopped. */
+    private @Nullable DirectoryProbe state;
+    /** The save that the next command follows; null if there is none. */
+    private @Nullable Saved current;
+    private long commandCount;
+    private long dueCount;
+
+    SaveChecks(RaftNode<?> node) {
+        this.node = node;
+        state = GroupInternals.of(node).probeDirectory(this).orElse(null);
+    }
+
+    @Override
+    public void applied(Command command, @Nullable Object result) {
+        if (++commandCount <= COMMANDS_MAX && current != null) {
+            current.later().add(new Applied(command, result, describe(result)));
+        }
+    }
+
+    @Override
+    public void loading() {
+        current = null;
+    }
+
+    /** Call it between two tasks of the cluster. */
+    void maybeSave() {
+        if (commandCount >= dueCount && dueCount <= COMMANDS_MAX && isServing()) {
+            dueCount = Math.max(1, 2 * commandCount);
+            run(() -> save(List.of()));
+        }
+    }
+
+    private boolean isServing() {
+        return state != null && !node.status().stopped() && node.status().applied() > 0;
+    }
+
+    private Optional<Saved> save(List<Applied> meanwhile) throws IOException {
+        Optional<Saved> saved = requireNonNull(state)
+                .save(VirtualHosts.WAIT_MAX, () -> checkReplay(meanwhile))
+                .map(sample -> new Saved(sample, new ArrayList<>()));
+        saved.ifPresent(saves::add);
+        current = saved.orElse(null);
+        return saved;
+    }
+
+    /**
+     * Rehearses a restart from each save, and gives the state its data back.
+     *
+     * @param comparesBytes whether equal states save equal bytes
+     */
+    void rehearse(boolean comparesBytes) {
+        run(() -> {
+            verifySaves();
+            List<Saved> earlier = List.copyOf(saves);
+            Optional<Saved> last = isServing() ? save(List.of()) : Optional.empty();
+            if (last.isPresent()) {
+                for (Saved saved : earlier) {
+                    checkLoad(saved, last.get(), comparesBytes);
+                }
+                verifySaves();
+                last.get().sample().load();
+            }
+        });
+    }
+
+    /** The later commands overlap a second save, which shows an asynchronous one that reads the live state. */
+    private void checkLoad(Saved saved, Saved last, boolean comparesBytes) throws IOException {
+        saved.sample().load();
+        DirectoryProbe.Sample again = save(saved.later()).orElse(saved).sample();
+        Map<String, Object> kept = new TreeMap<>(again.files());
+        kept.keySet().removeAll(saved.sample().files().keySet());
+        kept.entrySet().retainAll(last.sample().files().entrySet());
+        if (!kept.isEmpty()) {
+            throw afterLoad("the state still has the later files " + kept.keySet());
+        }
+        if (comparesBytes && !again.hasContentOf(saved.sample())) {
+            throw afterLoad(
+                    "its next save differs (if equal states do, call RaftCluster.stopComparing)");
+        }
+        again.load();
+        checkReplay(saved.later());
+    }
+
+    private void checkReplay(List<Applied> commands) throws IOException {
+        for (Applied first : commands) {
+            Object result = requireNonNull(state).apply(first.command());
+            if (!Objects.deepEquals(result, first.result())
+                    && !describe(result).equals(first.text())) {
+                throw afterLoad(
+                        "the command at index " + first.command().index() + " returns "
+                                + describe(result)
+                                + " instead of " + first.text());
+            }
+        }
+    }
+
+    private static IOException afterLoad(String finding) {
+        return new IOException(
+                "after the load of an earlier save, " + finding + LOAD_RULE);
+    }
+
+    /** For results without {@code equals}. */
+    private static String describe(@Nullable Object result) {
+        return result instanceof byte[] bytes
+                ? Arrays.toString(bytes)
+                : IDENTITY_HASH.matcher(String.valueOf(result)).replaceAll("");
+    }
+
+    /** Checks the saves of a member whose process has ended, and deletes them. Returns a mistake, because the end must go on. */
+    Optional<AssertionError> end() {
+        try {
+            run(this::verifySaves);
+            return Optional.empty();
+        } catch (AssertionError mistake) {
+            return Optional.of(mistake);
+        } finally {
+            stop();
+        }
+    }
+
+    private void verifySaves() throws IOException {
+        for (Saved saved : saves) {
+            saved.sample().verify();
+        }
+    }
+
+    void stop() {
+        state = null;
+        current = null;
+        saves.forEach(saved -> saved.sample().delete());
+        saves.clear();
+    }
+
+    private void run(DirectoryProbe.Action check) {
+        try {
+            check.run();
+        } catch (IOException mistake) {
+            throw new AssertionError(
+                    "in group " + node.details().group() + ", the directory state of member "
+                            + node.status().memberId()
+                            + " breaks its contract: " + mistake.getMessage(),
+                    mistake);
+        }
+    }
+}
