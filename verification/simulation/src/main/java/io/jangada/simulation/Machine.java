@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
+import io.jangada.raftnode.DirectoryStateMachine;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftHost;
@@ -15,12 +16,14 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A disk, the storage of the state machines, and the process that may run on them. Several machines can have the ID of one {@link RepairHost}. */
@@ -29,7 +32,7 @@ final class Machine {
             2 * OperatedHost.COMMAND_BYTES_MAX, OperatedHost.SEGMENT_BYTES / 2);
 
     /** One start of a group. {@code failure} completes if an exception stops it. */
-    record Started(Machine machine, RaftNode<Tally.Sum> node, Tally tally,
+    record Started(Machine machine, RaftNode<Tally.Sum> node, Supplier<Tally.Sum> sum,
             CompletableFuture<Throwable> failure) {
         RaftStatus status() {
             return node.status();
@@ -54,6 +57,8 @@ final class Machine {
     final long id;
     /** The storage of the state machines, by group. */
     final Map<Long, Tally.Saved> states = new TreeMap<>();
+    /** The own files of the directory states, by group. */
+    final Map<Long, Tally.Sum> workingCopies = new TreeMap<>();
     /** By group, how often it has stopped here with a {@code LeftBehindException}. */
     final Map<Long, Integer> leftBehindCounts = new TreeMap<>();
     private final int serial;
@@ -76,6 +81,7 @@ final class Machine {
         bed.tell(original + " is copied to " + this);
         disk = original.disk.afterCrash();
         states.putAll(original.states);
+        workingCopies.putAll(original.workingCopies);
     }
 
     boolean isUp() {
@@ -158,8 +164,11 @@ final class Machine {
 
     void start(RepairGroup group, GroupConfig config) throws IOException {
         Tally tally = new Tally(group, states);
-        Started started = new Started(this, host().start(config, tally), tally,
-                new CompletableFuture<>());
+        var directory = new TallyDirectory(group.number, workingCopies);
+        Started started = new Started(this,
+                host().start(config,
+                        group.isDirectory ? new DirectoryStateMachine<>(directory) : tally),
+                group.isDirectory ? directory::sum : tally::sum, new CompletableFuture<>());
         running().groups().put(group.number, started);
         String name = "  " + group + " on " + this;
         started.node().addObserver(new RaftObserver() {
@@ -181,6 +190,16 @@ final class Machine {
                 failure.ifPresent(started.failure()::complete);
             }
         });
+    }
+
+    /** Takes the manifests of all saves from a machine that is down. */
+    void loseSaves() throws IOException {
+        Path snapshots = SimulatedMember.DIRECTORY.resolve("snap");
+        for (String sets : disk.listDirectories(snapshots)) {
+            for (String name : disk.list(snapshots.resolve(sets))) {
+                disk.vanish(snapshots.resolve(sets).resolve(name));
+            }
+        }
     }
 
     void destroy(RepairGroup group) throws IOException {

@@ -109,7 +109,7 @@ record RepairChecks(RepairCluster cluster) {
                 .filter(RepairHost::isHealthy).toList();
         awaitAll("every member votes again", group, healthy,
                 member -> RepairCluster.isVoter(member.status())
-                        && member.tally().sum().count() >= countMin);
+                        && member.sum().get().count() >= countMin);
         awaitAll("every voter knows the members", group, healthy, member -> group.voters
                 .equals(new TreeSet<>(AppliedMembership.ids(member.status().confState()))));
         awaitAll("no voter counts as removed", group, healthy,

@@ -33,8 +33,10 @@ final class RepairCluster {
     final List<RepairHost> hosts;
     private final Map<RepairGroup, Relocation> groups = new LinkedHashMap<>();
     private final boolean writesSteadily;
+    private final boolean hasDirectories;
 
-    RepairCluster(Testbed bed, int hostCount) {
+    RepairCluster(Testbed bed, int hostCount, boolean hasDirectories) {
+        this.hasDirectories = hasDirectories;
         this.bed = bed;
         List<Long> ids = LongStream.rangeClosed(1, hostCount).boxed().toList();
         links = new Links(bed, ids);
@@ -62,7 +64,8 @@ final class RepairCluster {
 
     /** Creates a group. A founder that is down or stalled begins it later. */
     void found(Collection<Long> founders) throws IOException {
-        RepairGroup group = new RepairGroup(groups.size() + 1L, founders, bed.chance);
+        RepairGroup group = new RepairGroup(groups.size() + 1L, founders, bed.chance,
+                hasDirectories);
         bed.tell(group + " begins with " + group.settings());
         groups.put(group, new Relocation(this, group));
         for (long id : group.voters) {
@@ -125,7 +128,7 @@ final class RepairCluster {
     void read(Machine.Started member, RepairGroup group) {
         long countMin = group.seenCount();
         boolean counts = !isUnaware(member, group);
-        bed.check(member.node().<Tally.Sum>read(Consistency.LINEARIZABLE, member.tally()::sum),
+        bed.check(member.node().<Tally.Sum>read(Consistency.LINEARIZABLE, member.sum()),
                 result -> {
                     if (counts && result instanceof QueryResult.Answered<Tally.Sum> answered) {
                         group.returned("a read on " + member.machine(), countMin, answered.value());

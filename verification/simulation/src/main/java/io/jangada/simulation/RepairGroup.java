@@ -20,6 +20,8 @@ final class RepairGroup {
 
     final long number;
     final boolean isPersistent;
+    /** Whether the state is a {@link TallyDirectory}. */
+    final boolean isDirectory;
     /** The voters after the operator's last finished change. A repair must not change them for good. */
     final Set<Long> voters;
     /** The founders that have not applied a leader's entry yet. */
@@ -34,7 +36,8 @@ final class RepairGroup {
     private long seenCount;
     private long commandCount;
 
-    RepairGroup(long number, Collection<Long> founders, Chance chance) {
+    RepairGroup(long number, Collection<Long> founders, Chance chance, boolean isDirectory) {
+        this.isDirectory = isDirectory;
         this.number = number;
         voters = new TreeSet<>(founders);
         founding = new TreeSet<>(founders);
@@ -73,7 +76,8 @@ final class RepairGroup {
     }
 
     String settings() {
-        return "persistent=%s snapshotCount=%s catchUpEntries=%s reads=%s".formatted(isPersistent,
+        return "directory=%s persistent=%s snapshotCount=%s catchUpEntries=%s reads=%s".formatted(
+                isDirectory, isPersistent,
                 snapshotCount, catchUpEntries, reads);
     }
 

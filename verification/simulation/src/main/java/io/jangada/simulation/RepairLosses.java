@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -128,6 +129,9 @@ final class RepairLosses {
             cluster.bed.tell(one.machine() + " lacks its states");
             unmounted.put(one.machine(), new TreeMap<>(one.machine().states));
             one.machine().states.clear();
+            if (late.size() == 1 && one.groups().getFirst().isDirectory) {
+                runWithoutSaves(one);
+            }
             one.run();
         }
         awaitMount();
@@ -139,6 +143,22 @@ final class RepairLosses {
         });
         for (RepairHost one : late) {
             one.run();
+        }
+    }
+
+    private void runWithoutSaves(RepairHost host) throws IOException {
+        Machine machine = host.machine();
+        Map<Long, Tally.Sum> before = new TreeMap<>(machine.workingCopies);
+        machine.loseSaves();
+        host.run();
+        for (RepairGroup group : host.groups()) {
+            Machine.Started member = host.member(group).orElseThrow();
+            if (member.problems().contains(GroupProblem.LOST_DATA) && member.status().applied() <= 1
+                    && !Objects.equals(before.get(group.number),
+                            machine.workingCopies.get(group.number))) {
+                throw new Violation("a member without its save keeps its files",
+                        machine + " has dropped those of " + group);
+            }
         }
     }
 

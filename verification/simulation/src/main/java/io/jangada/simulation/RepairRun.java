@@ -24,6 +24,8 @@ final class RepairRun {
     /** This seed and all later ones consist of only a repair run: that of the seed which is lower by this number. */
     static final long ALONE_SEED = 2_000_000_000_000L;
 
+    /** From this seed on, each fourth run has directory states. */
+    static final long DIRECTORY_SEED = 1_000;
     private static final int HOSTS_MAX = 6;
     private static final int GROUPS_MAX = 3;
     private static final int GROWN_SIZE = 3;
@@ -49,7 +51,8 @@ final class RepairRun {
     RepairRun(long seed, Trace trace) {
         bed = new Testbed(seed % ALONE_SEED, "repairs", trace);
         chance = bed.chance;
-        cluster = new RepairCluster(bed, chance.between(3, HOSTS_MAX));
+        cluster = new RepairCluster(bed, chance.between(3, HOSTS_MAX),
+                seed % ALONE_SEED >= DIRECTORY_SEED && seed % 4 == 0);
         checks = new RepairChecks(cluster);
         losses = new RepairLosses(cluster);
         groupSizes = chance.oneOf(List.of(List.of(3), List.of(3), List.of(1, 3),

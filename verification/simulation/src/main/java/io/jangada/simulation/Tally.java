@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
@@ -20,7 +21,11 @@ import java.util.Map;
 final class Tally implements StateMachine<Tally.Sum> {
     private static final long HASH_FACTOR = 1_000_003;
 
-    record Sum(long count, long hash) {}
+    record Sum(long count, long hash) {
+        Sum plus(Bytes command) {
+            return new Sum(count + 1, hash * HASH_FACTOR + Long.parseLong(command.toUtf8()));
+        }
+    }
 
     /** The content of a state's own storage. */
     record Saved(AppliedState at, Sum sum) {
@@ -68,8 +73,7 @@ final class Tally implements StateMachine<Tally.Sum> {
 
     private Sum add(Command command) {
         now = new Saved(new AppliedState(command.id(), now.at().confState()),
-                new Sum(sum().count() + 1,
-                        sum().hash() * HASH_FACTOR + Long.parseLong(command.data().toUtf8())));
+                sum().plus(command.data()));
         return sum();
     }
 
