@@ -30,7 +30,7 @@ own_files() {
         etcd/remote verification/build-release
       ;;
     browser) echo verification/console-test "$server/console" etcd/server/src/main/resources "$cli/demo" ;;
-    examples) echo examples integrations library/bom pom.xml .ci/examples ;;
+    examples) echo examples integrations library/bom pom.xml .ci/examples config/releases.txt ;;
   esac
 }
 
