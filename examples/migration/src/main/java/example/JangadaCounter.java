@@ -16,10 +16,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 /** The counter with Jangada. Every member takes writes and reads. */
 final class JangadaCounter implements Counter {
+    private static final ExecutorService WRITERS = Executors.newVirtualThreadPerTaskExecutor();
+
     private final Sum state = new Sum();
     private final RaftHost host;
     private final RaftNode<Long> node;
@@ -34,8 +39,14 @@ final class JangadaCounter implements Counter {
         }
 
         @Override
-        public void save(Path directory) throws IOException {
-            Files.writeString(directory.resolve("sum"), Long.toString(sum));
+        public Future<?> saveAsync(Path directory) {
+            String captured = Long.toString(sum); // Commands go on once this method returns.
+            return WRITERS.submit(() -> Files.writeString(directory.resolve("sum"), captured));
+        }
+
+        @Override
+        public void save(Path directory) throws Exception {
+            saveAsync(directory).get();
         }
 
         @Override

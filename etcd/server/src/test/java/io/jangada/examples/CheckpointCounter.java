@@ -18,7 +18,7 @@ import org.rocksdb.RocksDBException;
 class CheckpointCounter implements DirectoryState<Long>, AutoCloseable {
     private static final byte[] COUNT = {'c'};
     private final Path live;
-    private @Nullable RocksDB db;
+    protected @Nullable RocksDB db;
 
     CheckpointCounter(Path live) {
         this.live = live;
@@ -51,6 +51,11 @@ class CheckpointCounter implements DirectoryState<Long>, AutoCloseable {
             Files.move(directory.resolve("db").resolve(name), live.resolve(name));
         }
         db = RocksDB.open(live.toString());
+    }
+
+    @Override
+    public boolean neverChanges(Path file) {
+        return file.toString().endsWith(".sst");
     }
 
     @Override

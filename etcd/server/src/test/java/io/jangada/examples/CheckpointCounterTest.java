@@ -36,7 +36,7 @@ class CheckpointCounterTest {
 
     @Test
     void theCountSurvivesKillsInASaveATransferAndALoad() throws Exception {
-        fill(Files.createDirectories(home.resolve("first/db")));
+        fill(Files.createDirectories(home.resolve("first/db")), STATE_MIB);
         try (var leader = new LoggedProcess(home.resolve("1.log"));
                 var joining = new LoggedProcess(home.resolve("2.log"))) {
             start(leader, 1, "none");
@@ -71,12 +71,12 @@ class CheckpointCounterTest {
         }
     }
 
-    private static void fill(Path directory) throws RocksDBException {
+    static void fill(Path directory, int mebibytes) throws RocksDBException {
         byte[] value = new byte[1 << 20];
         new SplittableRandom(1).nextBytes(value);
         try (RocksDB db = RocksDB.open(directory.toString());
                 WriteOptions options = new WriteOptions()) {
-            for (int i = 0; i < STATE_MIB; i++) {
+            for (int i = 0; i < mebibytes; i++) {
                 db.put(options.setDisableWAL(true),
                         ByteBuffer.allocate(Integer.BYTES).putInt(i).array(), value);
             }

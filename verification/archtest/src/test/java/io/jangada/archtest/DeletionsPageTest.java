@@ -32,6 +32,9 @@ class DeletionsPageTest {
             "(SnapshotStore|SnapshotDirectory|FileSets|Remains|DiskSpace)\\.delete\\w*",
             "(AddressFile|TextCopies|ReleaseObjects)\\.delete",
             "DirectoryMove\\.(delete\\w*|empty|rename|setAside)"));
+    /** The calls that make the application replace its data, and the wrappers that only forward them. */
+    private static final Pattern DROPS = Pattern.compile(
+            "(Directory|Working)State\\.load|(State|SessionState|Guarded|Timed)Machine\\.(initialize|restore|restoreFiles)");
     private static final Pattern LITERAL = Pattern.compile("\"(?:[^\"\\\\\n]++|\\\\.)*+\"");
     private static final Pattern ADVISES = Pattern.compile("(?i)" + String.join("|",
             "([:;,.]| and| or| then) (delete|empty|discard|destroy|wipe) (?!nothing)",
@@ -41,17 +44,24 @@ class DeletionsPageTest {
 
     @Test
     void eachMethodThatDeletesIsListed() throws IOException {
-        List<String> deleting = House.CLASSES.stream()
+        assertThat(names(rows("| method |"))).hasSameElementsAs(callersOf(DELETES));
+    }
+
+    @Test
+    void eachCallThatReplacesAnApplicationsStateIsListed() throws IOException {
+        assertThat(names(rows("| caller |"))).hasSameElementsAs(callersOf(DROPS));
+    }
+
+    private static List<String> callersOf(Pattern methods) {
+        return House.CLASSES.stream()
                 .filter(type -> PRODUCT.matcher(type.getPackageName()).matches())
                 .flatMap(type -> type.getAccessesFromSelf().stream())
-                .filter(call -> DELETES
+                .filter(call -> methods
                         .matcher(call.getTargetOwner().getSimpleName() + "." + call.getName())
                         .matches())
                 .map(call -> call.getOriginOwner().getSimpleName() + "."
                         + call.getOrigin().getName().replace("<init>", "new"))
-                .filter(DELETES.asMatchPredicate().negate()).distinct().sorted().toList();
-
-        assertThat(names(rows("| method |"))).hasSameElementsAs(deleting);
+                .filter(methods.asMatchPredicate().negate()).distinct().sorted().toList();
     }
 
     @Test

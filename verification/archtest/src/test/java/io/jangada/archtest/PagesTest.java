@@ -28,10 +28,16 @@ class PagesTest {
         "docs/library/disasters.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/state-on-disk.md, etcd/server/src/test/java/io/jangada/examples/RocksCounter.java",
         "docs/library/directory-state.md, etcd/server/src/test/java/io/jangada/examples/CheckpointCounter.java",
+        "docs/library/porting.md, etcd/server/src/test/java/io/jangada/examples",
+        "examples/migration/README.md, examples/migration/src/main/java/example/JangadaCounter.java",
         "docs/library/embedding-server.md, etcd/server/src/test/java/io/jangada/server/ServerTutorialTest.java",
         "docs/library/testkit.md, etcd/testkit/src/test/java/io/jangada/testkit/TestkitTutorialTest.java"})
     void everyBlockOnThePageIsInTheTest(String page, String source) throws IOException {
-        List<String> program = trimmed(Checkout.ROOT.resolve(source));
+        List<String> program = new ArrayList<>();
+        Path path = Checkout.ROOT.resolve(source);
+        for (Path file : Files.isDirectory(path) ? Checkout.files(path) : List.of(path)) {
+            program.addAll(trimmed(file));
+        }
         List<List<String>> blocks = blocks(trimmed(Checkout.ROOT.resolve(page)));
         assertThat(blocks).as("blocks of Java in " + page).isNotEmpty();
         for (List<String> block : blocks) {
