@@ -121,6 +121,7 @@ class PortingTest {
         Files.write(data.resolve("ids"), List.of("1", "2"));
         Member self = ListedServer.member(addresses.getFirst());
         try (RaftHost host = open(0)) {
+            assertThatIllegalStateException().isThrownBy(() -> importData(host, self, home));
             importData(host, self, data);
             assertThatIllegalStateException().isThrownBy(() -> importData(host, self, data));
         }
@@ -131,6 +132,9 @@ class PortingTest {
     }
 
     private static void importData(RaftHost host, Member self, Path data) throws IOException {
+        if (!Files.exists(data.resolve("ids"))) { // A file that your data must have.
+            throw new IllegalStateException("nothing imported: is " + data + " mounted?");
+        }
         GroupConfig alone = GroupConfig.builder(1, GroupStart.NEW, List.of(self)).build();
         if (!host.create(alone, 0, DirectoryStateMachine.firstState(data))) {
             throw new IllegalStateException("nothing imported: this host has had group 1 before");

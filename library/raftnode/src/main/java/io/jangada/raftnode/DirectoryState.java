@@ -75,8 +75,9 @@ public interface DirectoryState<R> {
     void load(Path directory) throws Exception;
 
     /**
-     * Whether the state never writes to {@code file} after a load; by default it may. {@link #load} then gets a hard link instead of a copy,
-     * and may still move, link or delete it. <b>A write to such a file corrupts the last save.</b> Any thread may call this at any time, so
+     * Whether the state never writes to {@code file} during or after a load; by default it may. {@link #load} then gets a hard link instead of a copy,
+     * and may still move, link or delete it. <b>A write to such a file corrupts the last save.</b> Your own file of that name may be the same
+     * file, so delete it before you copy over it. Any thread may call this at any time, so
      * the result must depend only on the path.
      *
      * @param file relative to the directory of a save

@@ -249,6 +249,10 @@ class DirectoryFaultsTest {
             only.save();
             group.pass(1);
             assertThat(only.node().details().problems()).isEmpty();
+
+            Files.delete(Path.of(only.saves().getFirst() + ".manifest"));
+            group.pass(11);
+            assertThat(only.problems(GroupProblem.SAVE_FAILED)).contains("it lacks", ".manifest");
         }
     }
 

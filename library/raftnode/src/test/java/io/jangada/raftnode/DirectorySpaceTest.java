@@ -97,8 +97,24 @@ class DirectorySpaceTest {
             only.restart();
             assertThat(linked).containsExactly("fixed.table", "twin.table");
 
+            only.state.beforeLoad = directory -> Files.writeString(directory.resolve("fixed.table"),
+                    "");
+            assertThatThrownBy(only::restart)
+                    .hasMessageContaining("fixed.table no longer has 5 bytes");
             Files.writeString(save.resolve("fixed.table"), "wrong");
             assertThatThrownBy(only::restart).hasMessageContaining("fixed.table is damaged");
+        }
+    }
+
+    @Test
+    void interruptedTransferIsDeletedBeforeTheLoadNeedsItsSpace() throws IOException {
+        try (var group = new DirectoryGroup(home, 1, FileDisk::new)) {
+            Peer only = group.leader();
+            Path part = Files.createDirectories(
+                    only.directory().resolve("snap/0000000000000001.files/0000000000000007"));
+            only.state.beforeLoad = ignored -> assertThat(part).doesNotExist();
+
+            only.restart();
         }
     }
 
@@ -112,12 +128,12 @@ class DirectorySpaceTest {
             only.save();
             group.pass(100);
 
-            leaveFree(only, 300_001);
+            leaveFree(only, 78 * 4_096 + 4_095); // The files take 75 blocks, and the four directories one each.
             group.pass(1);
-            assertThat(only.problems(GroupProblem.DISK_LOW)).contains("needs 300002 bytes",
+            assertThat(only.problems(GroupProblem.DISK_LOW)).contains("needs 323584 bytes",
                     "to restart", "add 1 bytes");
 
-            leaveFree(only, 300_002);
+            leaveFree(only, 79 * 4_096);
             group.pass(1);
             assertThat(only.node().details().problems()).isEmpty();
         }
@@ -133,7 +149,7 @@ class DirectorySpaceTest {
             group.hub.heal();
             group.pass(10);
             assertThat(lagging.problems(GroupProblem.DISK_LOW))
-                    .containsPattern("needs 600\\d{3} bytes");
+                    .containsPattern("needs 643\\d{3} bytes");
 
             leaveFree(lagging, 700_000);
             group.assertAllHave("a");

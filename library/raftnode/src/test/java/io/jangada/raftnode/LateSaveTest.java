@@ -74,9 +74,8 @@ class LateSaveTest {
             Peer leader = group.leader();
             group.write("b");
             Path late = Files.writeString(leader.saves().getFirst().resolve("state/late"), "rest");
-            group.pass(11);
             group.hub.heal();
-            group.pass(3);
+            group.pass(11);
 
             assertThat(lagging.state.lines()).isEmpty();
             assertThat(leader.problems(GroupProblem.SAVE_FAILED)).contains("cannot restart");
@@ -162,18 +161,19 @@ class LateSaveTest {
     }
 
     @Test
-    void linkThatIsOverwrittenBeforeItsChecksumFailsTheSave() throws IOException {
-        try (var group = new DirectoryGroup(home, 1, FileDisk::new)) {
+    void linkThatIsTouchedBeforeItsChecksumIsLogged() throws IOException {
+        try (var group = new DirectoryGroup(home, 1, FileDisk::new);
+                LogLines log = new LogLines()) {
             Peer only = group.leader();
             group.write("a");
             only.delay = Duration.ofSeconds(1);
             var saved = only.node().takeSnapshot();
             group.await(() -> only.state.saveCount == 1);
-            Files.setLastModifiedTime(Files.writeString(only.state.file, "b\n"),
+            Files.setLastModifiedTime(only.state.file,
                     FileTime.fromMillis(0));
+            group.result(saved);
 
-            assertThatThrownBy(() -> group.result(saved))
-                    .hasMessageContaining("must not overwrite");
+            assertThat(log.beginningWith("a file has a new timestamp")).hasSize(1);
             only.restart();
             group.assertAllHave("a");
         }

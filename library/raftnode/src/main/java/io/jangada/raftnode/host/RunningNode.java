@@ -145,6 +145,9 @@ public final class RunningNode<R> {
         OptionalLong firstChecksum = host.snapshots.firstState(id)
                 .read(host.writer.stored(id).hardState().term());
         FileSets sets = host.snapshots.setsFor(id, guarded, saves, random);
+        if (sets != null) {
+            sets.maybeFreeForLoad();
+        }
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         Bindings bindings = new Bindings(id, host.bindings);

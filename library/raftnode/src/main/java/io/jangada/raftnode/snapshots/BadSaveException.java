@@ -20,6 +20,11 @@ final class BadSaveException extends IOException {
                         + REMEDY);
     }
 
+    static BadSaveException lateInLastSave(Path file) {
+        return new BadSaveException(late(file).getMessage()
+                + ". If another program has put it there, move the file away");
+    }
+
     static BadSaveException late(Path file) {
         return new BadSaveException("the file " + file.toString().replaceAll("\\p{Cc}", "?")
                 + " was written after its save had ended. If another thread of the state writes it, "

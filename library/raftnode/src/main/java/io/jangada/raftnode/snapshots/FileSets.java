@@ -155,6 +155,14 @@ public final class FileSets {
         return needed.map(ReceivedFiles::at).orElse(held);
     }
 
+    /** Frees the space of an interrupted transfer before a directory state copies its last save, if the log continues from that save. */
+    public void maybeFreeForLoad() throws IOException {
+        if (saves != null && all().findAny().isPresent()
+                && saves.reachesLog(saves.storedPosition().orElse(EntryId.ZERO).index())) {
+            deleteAll();
+        }
+    }
+
     private Optional<ReceivedFiles> find(EntryId id) throws IOException {
         for (String name : disk.list(root)) {
             Path directory = root.resolve(name.replace(MANIFEST_SUFFIX, ""));

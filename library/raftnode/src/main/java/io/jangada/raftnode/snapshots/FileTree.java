@@ -31,6 +31,8 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
     static final String STATE = "state/";
     static final String SESSIONS = "sessions";
     static final Disk REAL_DISK = new FileDisk();
+    /** The usual unit in which a file system allocates space. */
+    private static final long BLOCK_BYTES = 4_096;
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** Reads or writes a piece of a file. */
@@ -147,8 +149,15 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
 
     /** The space that the {@code chosen} files take. */
     long bytes(Predicate<String> chosen) {
-        return items.stream().filter(item -> chosen.test(item.name()))
-                .mapToLong(Manifest.Item::ownBytes).sum();
+        return items.stream().filter(item -> !item.isLink() && chosen.test(item.name()))
+                .mapToLong(FileTree::blockBytes).sum();
+    }
+
+    /** The size of {@code item} in whole blocks. */
+    static long blockBytes(Manifest.Item item) {
+        return item.isDirectory()
+                ? BLOCK_BYTES
+                : Math.ceilDiv(item.bytes(), BLOCK_BYTES) * BLOCK_BYTES;
     }
 
     /* A disk would call fsync for each directory, which the application's copy does not need. */

@@ -32,10 +32,14 @@ final class OutgoingFiles implements SendableSnapshot {
     private final SharedSet set;
     private final Manifest manifest;
     private final Bytes head;
+    /** Null unless the files are a save. */
+    private final @Nullable StoredSave save;
     private final AtomicInteger transferCount = new AtomicInteger();
 
     /** Takes over one use of {@code set}. {@code head} is the encoded manifest. */
-    OutgoingFiles(FileSets sets, SharedSet set, Manifest manifest, Bytes head) {
+    OutgoingFiles(FileSets sets, SharedSet set, Manifest manifest, Bytes head,
+            @Nullable StoredSave save) {
+        this.save = save;
         this.sets = sets;
         this.set = set;
         this.manifest = manifest;
@@ -57,7 +61,7 @@ final class OutgoingFiles implements SendableSnapshot {
             }
             Manifest manifest = describe(sets, directory, at, meters);
             made = new OutgoingFiles(sets, new SharedSet(sets, directory), manifest,
-                    manifest.encode());
+                    manifest.encode(), null);
             return made;
         } finally {
             if (made == null) {
@@ -170,6 +174,9 @@ final class OutgoingFiles implements SendableSnapshot {
                 next += next < firstFileStart
                         ? readHead((int) next - Manifest.PROBE_BYTES, target)
                         : readFile(next, target);
+            }
+            if (save != null && next == totalBytes) {
+                save.checkComplete(save.list());
             }
         }
 

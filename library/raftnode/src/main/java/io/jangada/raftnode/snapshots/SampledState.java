@@ -9,9 +9,10 @@ import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -63,13 +64,19 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
     private record Taken(WorkingState<?> working, SaveCall call, FileTree tree,
             boolean isFirst) implements Sample {
         @Override
-        public boolean hasContentOf(Sample other) {
-            return other instanceof Taken taken && content().equals(taken.content());
-        }
-
-        private List<Manifest.Item> content() {
-            return tree.withoutLinks().items().stream()
-                    .filter(item -> item.name().startsWith(FileTree.STATE)).toList();
+        public Map<String, Long> contents() throws IOException {
+            Map<String, Long> hashes = new TreeMap<>();
+            for (Manifest.Item item : tree.items()) {
+                long[] counts = new long[1 << Byte.SIZE];
+                tree.read(item, (piece, position) -> {
+                    while (piece.hasRemaining()) {
+                        counts[Byte.toUnsignedInt(piece.get())]++;
+                    }
+                });
+                hashes.put(item.name(), (long) Arrays.hashCode(counts));
+            }
+            hashes.remove(FileTree.SESSIONS);
+            return hashes;
         }
 
         @Override

@@ -60,7 +60,7 @@ final class Save implements StateSnapshot {
     FileTree await(BooleanSupplier isCancelled) throws IOException {
         if (written == null) {
             FileTree tree = awaitCall().withChecksums(isCancelled);
-            call.checkNotOverwritten();
+            call.warnIfOverwritten();
             if (!saves.isOnRealDisk()) {
                 tree = tree.copyTo(saves.sets.disk, set.directory(), Set.of());
                 saves.lateWriters.check(call);

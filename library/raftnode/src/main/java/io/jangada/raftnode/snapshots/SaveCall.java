@@ -5,8 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.raftnode.DirectoryState;
 import io.jangada.raftnode.loops.Interrupts;
+import io.jangada.raftnode.loops.Loggers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of {@link DirectoryState#saveAsync}, and the files that it writes on the real file system. Thread-safe. The methods block. */
 final class SaveCall {
+    private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
     private static final String PINS = "pins";
 
     /** Has the application's directory and the sessions. */
@@ -107,15 +111,14 @@ final class SaveCall {
         }
     }
 
-    /** Throws if a file has changed without growing since {@link #await}. Its checksum may then cover a later command. */
-    void checkNotOverwritten() throws IOException {
+    /** Warns if a file has changed without growing since {@link #await}. That is no proof: a state may set the timestamps of its files. */
+    void warnIfOverwritten() throws IOException {
         Listing now = Listing.of(directory);
-        for (String name : listing.names()) {
-            if (now.isOverwrittenSince(listing, name)) {
-                throw new InvalidFilesException("the file " + name + " has changed since its save. "
-                        + SaveHealth.LINK_RULE);
-            }
-        }
+        listing.names().stream().filter(name -> now.isOverwrittenSince(listing, name)).findFirst()
+                .ifPresent(name -> LOGGER.log(Level.WARNING,
+                        "a file has a new timestamp before its checksum, so the save may have later"
+                                + " commands. " + SaveHealth.LINK_RULE + " file="
+                                + scratch.resolve(name)));
     }
 
     void delete() {

@@ -104,14 +104,15 @@ final class SaveHealth {
             Listing now = last.list();
             space = SaveSpace.of(last.tree(), now, working::neverChanges);
             last.checkComplete(now);
+            last.checkOwnFiles();
             last.verifyChanges(intact, now);
             intact = now;
             flaw = null;
         } catch (BadSaveException late) {
-            flawed(last, Saves.explain(late));
+            flawed(last, late.getMessage() + ". Members that have taken this save lack that file");
         } catch (InvalidFilesException | NoSuchFileException damaged) {
             flawed(last, Saves.explain(damaged) + ". " + LINK_RULE
-                    + ". RaftNode.takeSnapshot replaces the save");
+                    + ". If the state itself is intact, RaftNode.takeSnapshot replaces the save");
         } catch (IOException | RuntimeException failed) { // The disk, or the application's neverChanges.
             flawed(last, failed.toString());
         }
@@ -158,25 +159,26 @@ final class SaveHealth {
     }
 
     /**
-     * The free space that the load of a received save needs beside that save. Any thread. Blocks.
+     * The free space that a received save and its load need beyond the bytes of the transfer. Any thread. Blocks.
      *
      * @param manifest null for a stream of {@code bytes}, whose files are unknown
      */
     long bytesToLoad(@Nullable Manifest manifest, long bytes) throws IOException {
-        long copiedBytes = manifest == null || !saves.isOnRealDisk()
-                ? bytes
-                : manifest.files().stream()
-                        .filter(item -> !FileTree.passes(item.name(), working::neverChanges))
-                        .mapToLong(Manifest.Item::bytes).sum();
+        long copiedBytes = bytes;
+        long paddingBytes = 0;
+        if (manifest != null) {
+            copiedBytes = manifest.files().stream()
+                    .filter(item -> !saves.isOnRealDisk()
+                            || !FileTree.passes(item.name(), working::neverChanges))
+                    .mapToLong(FileTree::blockBytes).sum();
+            paddingBytes = manifest.files().stream().filter(item -> !item.isLink())
+                    .mapToLong(item -> FileTree.blockBytes(item) - item.bytes()).sum();
+        }
         StoredSave last = saves.last();
-        return last == null
-                ? copiedBytes
-                : SaveSpace.of(last.tree(), last.list(), working::neverChanges)
-                        .toLoadSuccessor(copiedBytes);
-    }
-
-    boolean isLastSaveFlawed() {
-        return flaw != null;
+        SaveSpace now = last == null
+                ? SaveSpace.NONE
+                : SaveSpace.of(last.tree(), last.list(), working::neverChanges);
+        return paddingBytes + now.toLoadSuccessor(copiedBytes);
     }
 
     List<GroupProblem> problems() {

@@ -36,6 +36,10 @@ public final class Saves {
         FileTree writeTo(Disk disk, Path directory) throws IOException;
     }
 
+    interface Loader {
+        void load(FileTree copy) throws IOException;
+    }
+
     final FileSets sets;
     final LateWriters lateWriters = new LateWriters();
     private final EntryId mark;
@@ -113,21 +117,25 @@ public final class Saves {
         }
     }
 
-    /** Copies the last save into a directory of the real file system, and verifies it. Only the state machine's thread. Blocks. */
-    FileTree copyLastTo(Path target, Predicate<Path> neverChanges) throws IOException {
+    /**
+     * Gives {@code loader} a verified copy of the last save, in a directory of the real file system. Only the state machine's thread. Blocks.
+     */
+    void loadLast(Path target, Predicate<Path> neverChanges, Loader loader) throws IOException {
         StoredSave kept = requireNonNull(last.get());
+        long freeBytes = FileTree.REAL_DISK.freeBytes(target);
+        Listing now = kept.list();
         try {
-            Listing now = kept.list();
             kept.checkComplete(now);
+            loader.load(kept.tree().copyForLoad(target, neverChanges, now));
+            kept.verifyChanges(now, kept.list()); // The load may have written through a link.
+        } catch (DiskFullException full) {
             long neededBytes = SaveSpace.of(kept.tree(), now, neverChanges).copiedBytes();
-            long freeBytes = FileTree.REAL_DISK.freeBytes(target);
-            if (neededBytes > freeBytes) {
-                throw new DiskFullException("group " + sets.group + ": "
-                        + SaveSpace.shortage("copy its last save to " + target, neededBytes,
-                                freeBytes)
-                        + ", or implement DirectoryState.neverChanges");
-            }
-            return kept.tree().copyForLoad(target, neverChanges, now);
+            throw neededBytes <= freeBytes
+                    ? full
+                    : new DiskFullException("group " + sets.group + ": "
+                            + SaveSpace.shortage("copy its last save to " + target, neededBytes,
+                                    freeBytes)
+                            + ", or implement DirectoryState.neverChanges");
         } catch (InvalidFilesException | BadSaveException | NoSuchFileException e) {
             throw unusable(kept.set().directory(), e);
         }
@@ -138,18 +146,14 @@ public final class Saves {
         return new IOException("group " + sets.group + " cannot use its last save " + directory
                 + ": " + explain(why)
                 + ". If the other members commit writes and their saves are intact, discard the group on this host, and start it with"
-                + " GroupStart.JOIN. Otherwise keep the state's own files, and make them the first state of a new group",
+                + " GroupStart.JOIN. Otherwise keep all files, and make the state's own files the first state of a new group. A"
+                + " state in memory has only this save's directory, which lacks the later commands",
                 why);
     }
 
     /** Says what is wrong with a stored save. */
     static String explain(IOException flaw) {
-        return switch (flaw) {
-            case NoSuchFileException missing -> "it lacks " + missing.getFile();
-            case BadSaveException late ->
-                late.getMessage() + ". If it is no part of the state, move the file away";
-            default -> String.valueOf(flaw.getMessage());
-        };
+        return (flaw instanceof NoSuchFileException ? "it lacks " : "") + flaw.getMessage();
     }
 
     /** The directory of all sets. */
@@ -227,7 +231,7 @@ public final class Saves {
         }
         return kept == null
                 ? null
-                : new OutgoingFiles(sets, kept.set(), kept.manifest(), kept.encoded());
+                : new OutgoingFiles(sets, kept.set(), kept.manifest(), kept.encoded(), kept);
     }
 
     /** The size of the last save. */

@@ -224,7 +224,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     /* A new save would hold up this leader's commands. While saves fail, even the first one helps, together with the log. */
     private void maybeOfferLastSave(Set<Long> members) {
         if (saves == null || sets == null || outgoing.newest() != null || outgoing.isStreamWanted()
-                || readFailed || writing || (health != null && health.isLastSaveFlawed())) {
+                || readFailed || writing) {
             return;
         }
         OutgoingFiles last = saves.share();

@@ -6,7 +6,9 @@ import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -64,7 +66,17 @@ record StoredSave(SharedSet set, FileTree tree, Manifest manifest, Bytes encoded
                         && now.bytes(name) > listed.get(name)))
                 .findFirst();
         if (late.isPresent()) {
-            throw BadSaveException.late(tree.path(late.get()));
+            throw BadSaveException.lateInLastSave(tree.path(late.get()));
+        }
+    }
+
+    /** Throws if the manifest or the sessions are gone, which no listing has. */
+    void checkOwnFiles() throws IOException {
+        for (Path file : List.of(FileSets.manifestOf(set.directory()),
+                tree.path(tree.items().getFirst().name()))) {
+            if (!file.equals(tree.state()) && !tree.disk().exists(file)) {
+                throw new NoSuchFileException(file.toString());
+            }
         }
     }
 

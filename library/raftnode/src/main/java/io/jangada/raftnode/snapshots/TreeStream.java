@@ -2,6 +2,7 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.loops.Loggers;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import java.io.DataInputStream;
@@ -9,6 +10,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -21,6 +24,8 @@ import java.util.List;
  * The stream's container has the owner and the position, which differ after an export. The methods block.
  */
 public final class TreeStream {
+    private static final Logger LOGGER = Loggers.named("RaftHost");
+
     private TreeStream() {}
 
     /** Writes an application's {@code directory}, which it only reads. */
@@ -32,6 +37,11 @@ public final class TreeStream {
         try {
             Path state = directory.toRealPath();
             List<Manifest.Item> items = Listing.of(state).items(0);
+            if (items.size() == 1) {
+                LOGGER.log(Level.WARNING,
+                        "the first state is empty, so the start drops the state's data directory="
+                                + directory);
+            }
             write(new FileTree(FileTree.REAL_DISK, state, items, false).withChecksums(() -> false),
                     out);
             if (!Listing.of(state).items(0).equals(items)) {

@@ -102,9 +102,10 @@ public final class WorkingState<R> {
     public void load() throws IOException {
         Path scratch = newScratch();
         try {
-            FileTree copy = saves().copyLastTo(scratch, state::neverChanges);
-            sessions.load(scratch.resolve(FileTree.SESSIONS));
-            load(copy);
+            saves().loadLast(scratch, state::neverChanges, copy -> {
+                sessions.load(scratch.resolve(FileTree.SESSIONS));
+                load(copy);
+            });
         } finally {
             FileSets.deleteOrLog(FileTree.REAL_DISK, scratch);
         }

@@ -104,13 +104,14 @@ final class SaveChecks implements DirectoryProbe.Listener {
     private void checkLoad(Saved saved, Saved last, boolean comparesBytes) throws IOException {
         saved.sample().load();
         DirectoryProbe.Sample again = save(saved.later()).orElse(saved).sample();
+        saved.sample().verify();
         Map<String, Object> kept = new TreeMap<>(again.files());
         kept.keySet().removeAll(saved.sample().files().keySet());
         kept.entrySet().retainAll(last.sample().files().entrySet());
         if (!kept.isEmpty()) {
             throw afterLoad("the state still has the later files " + kept.keySet());
         }
-        if (comparesBytes && !again.hasContentOf(saved.sample())) {
+        if (comparesBytes && !again.contents().equals(saved.sample().contents())) {
             throw afterLoad(
                     "its next save differs (if equal states do, call RaftCluster.stopComparing)");
         }

@@ -23,8 +23,8 @@ public interface DirectoryProbe {
 
     /** A save in a temporary directory, which keeps its links to the state's own files. */
     interface Sample {
-        /** Whether both samples have the same names and contents, apart from the sessions. */
-        boolean hasContentOf(Sample other);
+        /** By name, a hash of the bytes that ignores their order: a hash table may list its entries in another order after a load. */
+        Map<String, Long> contents() throws IOException;
 
         /** By name, a value that is equal for the hard links of one file. */
         Map<String, Object> files();
