@@ -48,7 +48,7 @@ public interface DirectoryState<R> {
      * calls {@code save}.
      *
      * <p><b>Capture the state before you return</b>, because commands and queries then go on. Also link each file that they append to: a
-     * linked file counts with its size at that moment. The next save, a load, a stop and a close wait for the result, so it must not
+     * linked file counts with its size at that moment. The next save, a load, a stop and a close wait for the result, so that must not
      * depend on the group. A result that fails or is cancelled fails the save.
      */
     default Future<?> saveAsync(Path directory) throws Exception {
@@ -75,10 +75,11 @@ public interface DirectoryState<R> {
     void load(Path directory) throws Exception;
 
     /**
-     * Whether the state never writes to {@code file} during or after a load; by default it may. {@link #load} then gets a hard link instead of a copy,
-     * and may still move, link or delete it. <b>A write to such a file corrupts the last save.</b> Your own file of that name may be the same
-     * file, so delete it before you copy over it. Any thread may call this at any time, so
-     * the result must depend only on the path.
+     * Whether the state never writes to {@code file} during or after a load; by default it may. {@link #load} then gets a hard link instead
+     * of a copy, and may still move, link or delete it. Any thread may call this at any time, so the result must depend only on the path.
+     *
+     * <p><b>A write to such a file corrupts the last save.</b> Your own file of that name may be the same file, so delete it before you copy
+     * over it.
      *
      * @param file relative to the directory of a save
      */

@@ -8,10 +8,12 @@ import io.jangada.raftnode.DirectoryGroup.Peer;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +67,26 @@ class FirstStateTest {
 
             group.assertAllHave("a", "b");
             assertThat(group.peers).flatMap(peer -> peer.node().details().problems()).isEmpty();
+        }
+    }
+
+    @Test
+    void recordsThatEndWithTheirOwnChecksumDifferToo() throws IOException {
+        try (var group = new DirectoryGroup(home, 0, MemoryDisk::new)) {
+            for (Peer peer : List.of(group.add(GroupStart.NEW), group.add(GroupStart.NEW))) {
+                CRC32C crc = new CRC32C();
+                crc.update((int) peer.id);
+                StateWriter data = data(peer, "a");
+                Files.write(home.resolve("first" + peer.id).resolve("page"),
+                        ByteBuffer.allocate(5).put((byte) peer.id)
+                                .putInt(Integer.reverseBytes((int) crc.getValue())).array());
+                peer.open().host().create(peer.config(1).build(), 0, data);
+                peer.start();
+            }
+            group.pass(5);
+
+            assertThat(group.leader().problems(GroupProblem.MEMBERS_DIFFER))
+                    .contains("another first state");
         }
     }
 

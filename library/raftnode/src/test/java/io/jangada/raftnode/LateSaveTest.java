@@ -31,7 +31,8 @@ class LateSaveTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"nothing", "a directory", "an empty file", "half a file",
+    @ValueSource(strings = {"no directory", "nothing", "a directory", "an empty file",
+        "half a file",
         "another file"})
     void unfinishedSaveKeepsTheLogAndIsNotRetried(String atReturn) throws IOException {
         assumeFalse(OS.WINDOWS.isCurrentOs(), "needs a POSIX file system");
@@ -43,6 +44,7 @@ class LateSaveTest {
                 Files.move(directory.resolve("a b"), home.resolve("unsaved"));
                 directories.add(directory);
                 switch (atReturn) {
+                    case "no directory" -> Files.delete(directory);
                     case "a directory" -> Files.createDirectory(directory.resolve("data"));
                     case "an empty file" -> Files.createFile(directory.resolve("late"));
                     case "half a file" -> Files.writeString(directory.resolve("late"), "li");
@@ -54,11 +56,15 @@ class LateSaveTest {
             only.delay = Duration.ofSeconds(1);
             var saved = only.node().takeSnapshot();
             group.await(() -> !directories.isEmpty());
-            Files.writeString(directories.getFirst().resolve("late"), "lines");
+            Files.writeString(Files.createDirectories(directories.getFirst()).resolve("late"),
+                    "lines");
             group.pass(60);
 
             assertThat(saved).isCompletedExceptionally();
-            assertThat(only.problems(GroupProblem.SAVE_FAILED)).contains("late was written after",
+            assertThat(only.problems(GroupProblem.SAVE_FAILED)).contains(
+                    atReturn.equals("no directory")
+                            ? "state was written after"
+                            : "late was written after",
                     "saveAsync");
             assertThat(only.state.saveCount).isOne();
             assertThat(only.saves()).hasSize(1);
@@ -141,6 +147,27 @@ class LateSaveTest {
             only.state.beforeLoad = directory -> assertThat(directory.resolve("data"))
                     .hasContent("converted");
             only.restart();
+        }
+    }
+
+    @Test
+    void lateSaveBeforeTheFirstCommandHarmsNoRestart() throws IOException {
+        try (var group = new DirectoryGroup(home, 1, FileDisk::new)) {
+            Peer only = group.leader();
+            List<Path> directories = new ArrayList<>();
+            only.state.skipsEmptyFile = true;
+            only.state.afterSave = directory -> {
+                Files.createFile(directory.resolve("late"));
+                directories.add(directory);
+            };
+            only.save();
+            Files.writeString(Files.createDirectories(directories.getFirst()).resolve("late"),
+                    "rest");
+            group.write("a");
+
+            only.restart();
+            group.assertAllHave("a");
+            assertThat(only.saves()).hasSize(1);
         }
     }
 

@@ -7,9 +7,11 @@ import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
-import java.util.zip.CheckedOutputStream;
 
 /**
  * The checksum of the state that the application has given this founder. The file has a magic number, which includes its version, the
@@ -23,15 +25,24 @@ public record FirstStateFile(FileSets sets) {
     /** Returns a writer of {@code state} that also creates this file, durably. */
     public StateWriter recording(StateWriter state, long term) {
         return out -> {
-            CRC32C crc = new CRC32C();
-            state.writeTo(new CheckedOutputStream(out, crc));
+            MessageDigest hash = newHash();
+            state.writeTo(new DigestOutputStream(out, hash));
             sets.disk.createDirectories(sets.root);
             try (DiskFile file = sets.disk.create(path())) {
-                file.write(encode(term, crc.getValue()), 0);
+                file.write(encode(term, ByteBuffer.wrap(hash.digest()).getLong()), 0);
                 file.force();
             }
             sets.disk.syncDirectory(sets.root);
         };
+    }
+
+    /* Records that end with their own CRC-32C all have the same CRC-32C. */
+    private static MessageDigest newHash() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("each Java platform has SHA-256", impossible);
+        }
     }
 
     /** Empty if the file is missing or damaged, or belongs to another generation than {@code term}. Blocks. */

@@ -25,7 +25,9 @@ import java.util.zip.CRC32C;
  * The list of a snapshot's files. A transfer has one {@linkplain #PROBE_BYTES unused byte}, the manifest, and the content of the files in
  * the manifest's order. The receiver stores the manifest last, so it also marks the files as complete. Immutable.
  *
- * <p>The encoding has its own size, a CRC-32C of the rest, the version, and the components in their order. A tree may have two more parts. The first has the count of its
+ * <p>The encoding has its own size, a CRC-32C of the rest, the version, and the components in their order.
+ *
+ * <p>A tree may have two more parts. The first has the count of its
  * hard links, and the positions of each link and its original in the list. The second is a bit set of the positions in {@code closed}. Release
  * 0.5.0 ignores both, and reads each name as a file.
  *

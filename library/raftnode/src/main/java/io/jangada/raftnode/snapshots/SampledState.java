@@ -36,7 +36,8 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
         try {
             meanwhile.run();
             call.end().get(within.toNanos(), TimeUnit.NANOSECONDS);
-            sample = new Taken(working, call, call.await().withChecksums(() -> false), isFirst);
+            FileTree tree = call.await().withChecksums(() -> false);
+            sample = new Taken(working, call, tree, hash(tree), isFirst);
             return Optional.of(sample);
         } catch (ExecutionException | CancellationException own) {
             return Optional.empty();
@@ -60,24 +61,25 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
         return working.apply(command);
     }
 
+    /** See {@link Sample#contents}. It verifies the checksums too. */
+    private static Map<String, Integer> hash(FileTree tree) throws IOException {
+        Map<String, Integer> hashes = new TreeMap<>();
+        for (Manifest.Item item : tree.items()) {
+            long[] counts = new long[1 << Byte.SIZE];
+            tree.read(item, (piece, position) -> {
+                while (piece.hasRemaining()) {
+                    counts[Byte.toUnsignedInt(piece.get())]++;
+                }
+            });
+            hashes.put(item.name(), Arrays.hashCode(counts));
+        }
+        hashes.remove(FileTree.SESSIONS);
+        return hashes;
+    }
+
     /** @param isFirst whether an empty directory stands for this state */
     private record Taken(WorkingState<?> working, SaveCall call, FileTree tree,
-            boolean isFirst) implements Sample {
-        @Override
-        public Map<String, Long> contents() throws IOException {
-            Map<String, Long> hashes = new TreeMap<>();
-            for (Manifest.Item item : tree.items()) {
-                long[] counts = new long[1 << Byte.SIZE];
-                tree.read(item, (piece, position) -> {
-                    while (piece.hasRemaining()) {
-                        counts[Byte.toUnsignedInt(piece.get())]++;
-                    }
-                });
-                hashes.put(item.name(), (long) Arrays.hashCode(counts));
-            }
-            hashes.remove(FileTree.SESSIONS);
-            return hashes;
-        }
+            Map<String, Integer> contents, boolean isFirst) implements Sample {
 
         @Override
         public Map<String, Object> files() {
@@ -89,8 +91,8 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
         public void verify() throws IOException {
             call.checkComplete();
             try {
-                for (Manifest.Item item : tree.items()) {
-                    tree.verify(item);
+                if (!hash(tree).equals(contents)) { // A record that ends with its own CRC-32C keeps the file's checksum.
+                    throw new InvalidFilesException("a file of an earlier save has changed");
                 }
             } catch (InvalidFilesException | NoSuchFileException changed) {
                 throw new IOException(Saves.explain(changed) + ". " + SaveHealth.LINK_RULE,

@@ -21,7 +21,7 @@ final class Save implements StateSnapshot {
     private @Nullable FileTree written;
     private boolean isClosed;
 
-    /** @param directory the place of the set; on the real file system, {@code call} writes there */
+    /** @param directory the place of the set; it gets a copy, unless {@code call} writes there */
     Save(Saves saves, Path directory, AppliedState at, SaveCall call, boolean isComparable) {
         this.saves = saves;
         this.at = at;
@@ -50,7 +50,9 @@ final class Save implements StateSnapshot {
     private StoredSave prepare() throws NotSavedException {
         try {
             return saves.draft(set, at, await(saves::isClosed),
-                    saves.isOnRealDisk() ? call.listing() : Listing.EMPTY);
+                    isInPlace()
+                            ? call.listing()
+                            : StoredSave.list(saves.sets.disk, set.directory()));
         } catch (IOException failed) {
             throw new NotSavedException(failed);
         }
@@ -61,7 +63,8 @@ final class Save implements StateSnapshot {
         if (written == null) {
             FileTree tree = awaitCall().withChecksums(isCancelled);
             call.warnIfOverwritten();
-            if (!saves.isOnRealDisk()) {
+            if (!isInPlace()) {
+                saves.sets.disk.createDirectories(set.directory());
                 tree = tree.copyTo(saves.sets.disk, set.directory(), Set.of());
                 saves.lateWriters.check(call);
                 call.delete();
@@ -69,6 +72,10 @@ final class Save implements StateSnapshot {
             written = tree;
         }
         return written;
+    }
+
+    private boolean isInPlace() {
+        return call.scratch.equals(set.directory());
     }
 
     private FileTree awaitCall() throws IOException {
@@ -99,7 +106,7 @@ final class Save implements StateSnapshot {
             return; // The application still writes, so the next start deletes the files.
         }
         set.releaseNow();
-        if (!saves.isOnRealDisk()) {
+        if (!isInPlace()) {
             call.delete();
         }
     }

@@ -30,6 +30,7 @@ final class SaveCall {
     private final Path directory;
     private final long sessionsBytes;
     private final boolean mayBeBlank;
+    private final boolean isRedundant;
     private final Future<?> end;
     /** The files at the return, and later at the end. Written by the thread in {@link #await}, read by any thread. */
     private volatile Listing listing;
@@ -58,6 +59,7 @@ final class SaveCall {
             awaitEnd(); // The caller deletes the directory.
             throw failed;
         }
+        isRedundant = isDone && isStateEmpty && listing.isBlank();
     }
 
     private static IOException failure(@Nullable Throwable own) {
@@ -75,7 +77,14 @@ final class SaveCall {
             pins = null;
             FileSets.deleteOrLog(FileTree.REAL_DISK, scratch.resolve(PINS));
         }
+        if (listing.names().isEmpty()) { // The state has deleted the directory, as a RocksDB checkpoint requires.
+            throw BadSaveException.blank();
+        }
         List<Manifest.Item> items = listing.items(sessionsBytes);
+        if (isRedundant) {
+            items.removeIf(item -> item.name().startsWith(FileTree.STATE)
+                    && !item.name().equals(FileTree.STATE));
+        }
         if (listing.isBlank() && !mayBeBlank) {
             throw BadSaveException.blank();
         }
@@ -93,6 +102,11 @@ final class SaveCall {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while the state saved");
         }
+    }
+
+    /** Whether an empty directory stands for this save, whatever the application may still write. */
+    boolean isRedundant() {
+        return isRedundant;
     }
 
     Future<?> end() {

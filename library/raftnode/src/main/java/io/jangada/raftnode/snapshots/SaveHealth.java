@@ -147,7 +147,8 @@ final class SaveHealth {
                 ? null
                 : logIfNew(shortage, Level.WARNING,
                         SaveSpace.shortage(String.join(" or ", purposes),
-                                Math.max(restartBytes, nextBytes), freeBytes));
+                                Math.max(restartBytes, nextBytes), freeBytes)
+                                + ". If your saves link files, RaftNode.takeSnapshot may free space");
     }
 
     private String logIfNew(@Nullable String before, Level level, String problem) {

@@ -145,6 +145,9 @@ public final class Saves {
     private IOException unusable(Path directory, IOException why) {
         return new IOException("group " + sets.group + " cannot use its last save " + directory
                 + ": " + explain(why)
+                + (why instanceof InvalidFilesException
+                        ? ". " + SaveHealth.LINK_RULE + "; if yours does, restart no other member"
+                        : "")
                 + ". If the other members commit writes and their saves are intact, discard the group on this host, and start it with"
                 + " GroupStart.JOIN. Otherwise keep all files, and make the state's own files the first state of a new group. A"
                 + " state in memory has only this save's directory, which lacks the later commands",

@@ -151,8 +151,9 @@ public final class WorkingState<R> {
         if (last != null) {
             last.checkComplete(last.list());
         }
-        Path directory = saves().isOnRealDisk() ? saves().newDirectory() : saves().sets.newPath();
-        SaveCall call = callSave(saves().isOnRealDisk() ? directory : newTemporary());
+        Path spare = saves().sets.newPath();
+        SaveCall call = callSave(newScratch());
+        Path directory = saves().isOnRealDisk() && !call.isRedundant() ? call.scratch : spare;
         Save save = new Save(saves(), directory, at, call, state.isComparable());
         if (!saves().isOnRealDisk() && call.end().isDone()) {
             try {

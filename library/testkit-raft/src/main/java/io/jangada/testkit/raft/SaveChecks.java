@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class SaveChecks implements DirectoryProbe.Listener {
     /** The saves come after 0, 1, 2, 4 and so on up to this many commands, so a long test pays little. */
     private static final int COMMANDS_MAX = 128;
-    private static final String LOAD_RULE = ". load() must drop all old data, even for an empty directory, and a save must have the whole state of the moment of its call";
+    private static final String LOAD_RULE = ". load() must drop all old data, even for an empty directory,"
+            + " and a save must have the whole state of the moment of its call";
     private static final Pattern IDENTITY_HASH = Pattern.compile("@\\p{XDigit}+");
 
     /** @param text the result when it was returned; the object may change later */

@@ -24,7 +24,7 @@ public interface DirectoryProbe {
     /** A save in a temporary directory, which keeps its links to the state's own files. */
     interface Sample {
         /** By name, a hash of the bytes that ignores their order: a hash table may list its entries in another order after a load. */
-        Map<String, Long> contents() throws IOException;
+        Map<String, Integer> contents();
 
         /** By name, a value that is equal for the hard links of one file. */
         Map<String, Object> files();
