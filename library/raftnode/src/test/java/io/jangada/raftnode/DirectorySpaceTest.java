@@ -157,6 +157,33 @@ class DirectorySpaceTest {
         }
     }
 
+    @Test
+    void survivorGetsAPlanOnlyIfItsStateCanFinishTheRecovery() throws IOException {
+        try (var group = new DirectoryGroup(home, 2, MemoryDisk::new)) {
+            Peer survivor = group.leader();
+            survivor.state.afterSave = directory -> Files.write(directory.resolve("large"),
+                    new byte[300_000]);
+            group.write("a");
+            survivor.save();
+            group.write("clear");
+            group.peers.get((int) survivor.id % 2).stop();
+            leaveFree(survivor, 500_000);
+            assertThatThrownBy(() -> group.result(survivor.node().planRecovery()))
+                    .hasMessageContaining("needs 600004 bytes");
+
+            leaveFree(survivor, 700_000);
+            survivor.state.afterSave = ignored -> {};
+            survivor.state.skipsEmptyFile = true;
+            assertThatThrownBy(survivor::save).hasMessageContaining("maySaveNothing");
+            assertThatThrownBy(() -> group.result(survivor.node().planRecovery()))
+                    .hasMessageContaining("maySaveNothing");
+
+            survivor.state.maySaveNothing = true;
+            survivor.save();
+            assertThat(group.result(survivor.node().planRecovery()).missing()).hasSize(1);
+        }
+    }
+
     private static void leaveFree(Peer peer, long bytes) {
         peer.memory().capacityBytes(Integer.MAX_VALUE);
         peer.memory().capacityBytes(

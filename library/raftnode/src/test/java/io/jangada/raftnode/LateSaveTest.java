@@ -171,6 +171,50 @@ class LateSaveTest {
         }
     }
 
+    /** Release 0.5.0 has made such exports without consent. */
+    @Test
+    void exportOfEmptyFilesIsRestoredWithoutConsent() throws IOException {
+        try (var group = new DirectoryGroup(home, 1, FileDisk::new)) {
+            Peer only = group.leader();
+            only.state.skipsEmptyFile = true;
+            only.state.maySaveNothing = true;
+            only.state.afterSave = directory -> Files.createFile(directory.resolve("rows"));
+            only.state.beforeLoad = directory -> Files.delete(directory.resolve("rows"));
+            group.write("clear");
+            group.result(only.node().export(home.resolve("export")));
+            only.stop();
+
+            only.state.maySaveNothing = false;
+            only.clusterId = 8;
+            only.open().host().startFrom(home.resolve("export"), only.config(1).build(),
+                    only.machine());
+            only.restart();
+            group.write("a");
+            group.assertAllHave("a");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void firstSaveDoesNotDependOnTheSpeedOfItsThread(boolean isDoneAtReturn) throws IOException {
+        try (var group = new DirectoryGroup(home, 1, FileDisk::new)) {
+            Peer only = group.leader();
+            var writing = isDoneAtReturn
+                    ? CompletableFuture.completedFuture("")
+                    : new CompletableFuture<String>();
+            only.state.saved = writing;
+            only.state.skipsEmptyFile = true;
+            only.state.afterSave = directory -> Files.createFile(directory.resolve("rows"));
+            only.delay = Duration.ofSeconds(1);
+            var saved = only.node().takeSnapshot();
+            group.await(() -> only.state.saveCount == 1);
+            writing.complete("");
+            group.result(saved);
+
+            assertThat(only.saves().getFirst().resolve("state")).isEmptyDirectory();
+        }
+    }
+
     @Test
     void fileThatGrowsAfterTheCommitIsNotLoaded() throws IOException {
         assumeFalse(OS.WINDOWS.isCurrentOs(), "needs a POSIX file system");

@@ -200,7 +200,7 @@ public final class RecoveryPlanner {
         }
         if (hasMajority) {
             refuse("a majority of the voters runs the group, and can elect a leader");
-        } else if (!maybeNameBetter(own, survey)) {
+        } else if (!maybeNameBetter(own, survey) && !maybeRefuseState()) {
             try {
                 accept(own, survey, group.members(), uncommittedTerms(own));
             } catch (CompactedException | UnavailableException unstable) {
@@ -232,6 +232,11 @@ public final class RecoveryPlanner {
         } else if (!maybeRefuseOwn(own) && !maybeNameBetter(own, survey)) {
             accept(own, survey, members, uncommittedTerms(own, stored));
         }
+    }
+
+    private boolean maybeRefuseState() {
+        node.snapshots.obstacleToRecovery().ifPresent(this::refuse);
+        return result.isDone();
     }
 
     private boolean maybeRefuseOwn(RaftStatus own) {

@@ -20,6 +20,12 @@ final class BadSaveException extends IOException {
                         + REMEDY);
     }
 
+    static BadSaveException withoutDirectory() {
+        return new BadSaveException(
+                "the save has deleted its directory, and must create it again. If another thread does that, "
+                        + REMEDY);
+    }
+
     static BadSaveException lateInLastSave(Path file) {
         return new BadSaveException(late(file).getMessage()
                 + ". If another program has put it there, move the file away");

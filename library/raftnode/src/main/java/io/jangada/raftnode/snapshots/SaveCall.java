@@ -22,6 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of {@link DirectoryState#saveAsync}, and the files that it writes on the real file system. Thread-safe. The methods block. */
 final class SaveCall {
+    /** What the host knows of a state that has got no command since its load. */
+    enum Known {
+        NOTHING,
+        /** The loaded files had no bytes. */
+        BLANK,
+        /** The loaded directory was empty. */
+        EMPTY
+    }
+
     private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
     private static final String PINS = "pins";
 
@@ -38,13 +47,13 @@ final class SaveCall {
     private @Nullable Listing pins;
 
     /** Makes the call, and notes the sizes of the files before the next command can append to them. Only the state machine's thread. */
-    SaveCall(DirectoryState<?> state, Path scratch, long sessionsBytes, boolean isStateEmpty)
+    SaveCall(DirectoryState<?> state, Path scratch, long sessionsBytes, Known known)
             throws IOException {
         this.scratch = scratch;
         this.sessionsBytes = sessionsBytes;
         directory = Files.createDirectories(scratch.resolve(FileTree.STATE));
         try {
-            mayBeBlank = isStateEmpty || state.maySaveNothing();
+            mayBeBlank = known != Known.NOTHING || state.maySaveNothing();
             end = requireNonNull(state.saveAsync(directory), "saveAsync has returned null");
         } catch (Exception own) {
             throw failure(own);
@@ -59,7 +68,7 @@ final class SaveCall {
             awaitEnd(); // The caller deletes the directory.
             throw failed;
         }
-        isRedundant = isDone && isStateEmpty && listing.isBlank();
+        isRedundant = known == Known.EMPTY && listing.isBlank();
     }
 
     private static IOException failure(@Nullable Throwable own) {
@@ -78,10 +87,10 @@ final class SaveCall {
             FileSets.deleteOrLog(FileTree.REAL_DISK, scratch.resolve(PINS));
         }
         if (listing.names().isEmpty()) { // The state has deleted the directory, as a RocksDB checkpoint requires.
-            throw BadSaveException.blank();
+            throw BadSaveException.withoutDirectory();
         }
         List<Manifest.Item> items = listing.items(sessionsBytes);
-        if (isRedundant) {
+        if (isRedundant && listing.isBlank()) {
             items.removeIf(item -> item.name().startsWith(FileTree.STATE)
                     && !item.name().equals(FileTree.STATE));
         }
@@ -104,7 +113,7 @@ final class SaveCall {
         }
     }
 
-    /** Whether an empty directory stands for this save, whatever the application may still write. */
+    /** Whether the state is known to be empty, and the call has returned without bytes. Late files must then not reach the stored save. */
     boolean isRedundant() {
         return isRedundant;
     }

@@ -46,10 +46,11 @@ final class SaveHealth {
     private long activeNanos;
     private Optional<SaveCall> unfinished = Optional.empty();
     private long unfinishedNanos;
-    /** These three are written by the watch, and read by any thread. */
+    /** These four are written by the watch, and read by any thread. */
     private volatile @Nullable String flaw;
     private volatile @Nullable String shortage;
     private volatile boolean hangs;
+    private volatile long lastFreeBytes = Long.MAX_VALUE;
     /** Written by the node loop, read by any thread. */
     private volatile @Nullable Exception failure;
 
@@ -131,6 +132,7 @@ final class SaveHealth {
 
     /** @param hostGrowthBytes the space that a restart takes for good in all groups of the host */
     void checkSpace(long freeBytes, long hostGrowthBytes) {
+        lastFreeBytes = freeBytes;
         long restartBytes = space.copiedBytes() + hostGrowthBytes - space.growthBytes();
         boolean hasPeers = AppliedMembership.ids(group.status().confState()).size() > 1;
         long nextBytes = hasPeers
@@ -180,6 +182,17 @@ final class SaveHealth {
                 ? SaveSpace.NONE
                 : SaveSpace.of(last.tree(), last.list(), working::neverChanges);
         return paddingBytes + now.toLoadSuccessor(copiedBytes);
+    }
+
+    /** Why a recovery in place would fail after its decision. It loads the last save, writes a stream, and unpacks that. Any thread. */
+    Optional<String> obstacleToRecovery() {
+        long neededBytes = 2 * saves.bytes();
+        long freeBytes = lastFreeBytes;
+        return neededBytes > freeBytes
+                ? Optional.of(SaveSpace.shortage("recover", neededBytes, freeBytes))
+                : problems().stream()
+                        .filter(problem -> problem.kind().equals(GroupProblem.SAVE_FAILED))
+                        .map(GroupProblem::explanation).findFirst();
     }
 
     List<GroupProblem> problems() {

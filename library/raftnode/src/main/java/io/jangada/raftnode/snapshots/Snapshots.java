@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -343,6 +344,11 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     public List<GroupProblem> problems() {
         return Stream.concat(room.problem().stream(),
                 health == null ? Stream.empty() : health.problems().stream()).toList();
+    }
+
+    /** See {@link SaveHealth#obstacleToRecovery}. Any thread. */
+    public Optional<String> obstacleToRecovery() {
+        return Optional.ofNullable(health).flatMap(SaveHealth::obstacleToRecovery);
     }
 
     private void begin(boolean isForPeer) {

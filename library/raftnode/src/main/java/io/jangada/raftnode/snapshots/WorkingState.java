@@ -31,8 +31,7 @@ public final class WorkingState<R> {
     private final SavedSessions sessions = new SavedSessions();
     private DirectoryProbe.Listener listener = new DirectoryProbe.Listener() {};
     private @Nullable Saves saves;
-    /** Whether the state has loaded an empty directory, and has got no command since. */
-    private boolean isEmpty;
+    private SaveCall.Known known = SaveCall.Known.NOTHING;
     /** Written by the state machine's thread, read by any thread. */
     private volatile @Nullable SaveCall lastCall;
 
@@ -116,7 +115,7 @@ public final class WorkingState<R> {
         listener.loading();
         try {
             state.load(copy.state());
-            isEmpty = copy.isEmpty();
+            known = describe(copy);
         } catch (Exception own) {
             throw new IOException("the state machine's load() has failed"
                     + (copy.isEmpty()
@@ -128,8 +127,18 @@ public final class WorkingState<R> {
         }
     }
 
+    private static SaveCall.Known describe(FileTree loaded) {
+        if (loaded.isEmpty()) {
+            return SaveCall.Known.EMPTY;
+        }
+        return loaded.items().stream()
+                .anyMatch(item -> item.name().startsWith(FileTree.STATE) && item.bytes() > 0)
+                        ? SaveCall.Known.NOTHING
+                        : SaveCall.Known.BLANK;
+    }
+
     public R apply(Command command) throws IOException {
-        isEmpty = false;
+        known = SaveCall.Known.NOTHING;
         try {
             state.beforeApply(command.id());
             R result = state.apply(command.data());
@@ -172,7 +181,7 @@ public final class WorkingState<R> {
         try {
             awaitLastCall();
             call = new SaveCall(state, scratch, sessions.save(scratch.resolve(FileTree.SESSIONS)),
-                    isEmpty);
+                    known);
             lastCall = call;
             return call;
         } finally {
@@ -208,7 +217,7 @@ public final class WorkingState<R> {
     }
 
     boolean isEmpty() {
-        return isEmpty;
+        return known == SaveCall.Known.EMPTY;
     }
 
     public SavedSessions sessions() {
