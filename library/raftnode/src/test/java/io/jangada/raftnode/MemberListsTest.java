@@ -148,15 +148,16 @@ class MemberListsTest {
     }
 
     /** The leader has no command yet, so its snapshot has no entries. */
-    @Test
-    void founderWithAnotherListStopsAndCanJoin() throws IOException {
+    @ParameterizedTest
+    @ValueSource(longs = {2, 5})
+    void founderWithAnotherListStopsAndCanJoin(long peer) throws IOException {
         hosts.start(2, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
         hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
         hosts.pause();
-        hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 4));
+        hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, peer, 6)); // With 5, no majority of its list answers.
         hosts.pause();
         assertThat(hosts.node(1, 2).details().problems().getFirst().explanation())
-                .contains("[1, 2, 3]", "[1, 2, 4]", "GroupStart.JOIN");
+                .contains("[1, 2, 3]", "[1, " + peer + ", 6]", "GroupStart.JOIN");
 
         hosts.destroy(2, 1);
         hosts.start(1, Hosts.config(2, GroupStart.JOIN, 1, 2));

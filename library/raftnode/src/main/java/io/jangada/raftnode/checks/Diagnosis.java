@@ -170,6 +170,9 @@ public final class Diagnosis implements GroupPart {
                                     ? "the member knows no leader, although it reaches a majority of the hosts"
                                     : "no majority: the voters " + Comparisons.hex(missing)
                                             + " are unreachable, stopped, or unable to vote")));
+        } else {
+            recovery.firstEntries().explainWait(status.leader())
+                    .ifPresent(why -> problems.add(new Problem(GroupProblem.NO_STATE, why)));
         }
     }
 

@@ -9,6 +9,7 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,10 +88,20 @@ public final class FirstEntries {
                                 group.status().confState().voters()));
     }
 
+    /** Explains why this founder still asks, if {@code leader} has other members. A majority of its own list may never answer. */
+    public Optional<String> explainWait(long leader) {
+        return Optional.ofNullable(otherLists.get(leader))
+                .filter(ignored -> right.state() == VotingRight.State.ASKING)
+                .map(other -> describeOther(new TreeSet<>(other.voters())));
+    }
+
     /* A plain retry would begin the next generation only on the founders whose list has changed. */
     private String adviceWithoutLeader() {
         return "If the group has never taken a write, destroy it on each founder, call RaftHost.create with one list and generation "
-                + (Generations.of(group.status().term()) + 1) + " there, and start it";
+                + (Generations.of(group.status().term()) + 1) + " there, and start it"
+                + (Generations.range(group.status().term()) % 2 == 0
+                        ? ""
+                        : ". The group has a first state: keep a copy of that before, and pass it to create again");
     }
 
     /** Whether this member needs another answer of {@code peer}. */
@@ -132,10 +143,13 @@ public final class FirstEntries {
             isConfirmed = true;
             return;
         }
-        inbox.fail(new IllegalStateException(("group %s has begun with the voters %s, but this"
-                + " member's configuration names %s. If the others commit writes, destroy the group on this host, and start it"
-                + " with GroupStart.JOIN and an empty state.  " + adviceWithoutLeader())
-                .formatted(group.id(),
-                        snapshot.confState().voters(), group.status().confState().voters())));
+        inbox.fail(new IllegalStateException(describeOther(snapshot.confState().voters())));
+    }
+
+    private String describeOther(Collection<Long> voters) {
+        return ("group %s has begun with the voters %s, but this member's configuration names %s. If the others commit writes,"
+                + " destroy the group on this host, and start it with GroupStart.JOIN and an empty state. %s")
+                .formatted(group.id(), voters, group.status().confState().voters(),
+                        adviceWithoutLeader());
     }
 }
