@@ -169,7 +169,7 @@ class DirectorySpaceTest {
             group.peers.get((int) survivor.id % 2).stop();
             leaveFree(survivor, 500_000);
             assertThatThrownBy(() -> group.result(survivor.node().planRecovery()))
-                    .hasMessageContaining("needs 600004 bytes");
+                    .hasMessageContaining("needs " + (79 * 4_096 + 300_002) + " bytes");
 
             leaveFree(survivor, 700_000);
             survivor.state.afterSave = ignored -> {};

@@ -189,6 +189,9 @@ class LateSaveTest {
             only.open().host().startFrom(home.resolve("export"), only.config(1).build(),
                     only.machine());
             only.restart();
+            only.state.afterSave = ignored -> {};
+            assertThatThrownBy(only::save).as("a save without the loaded file")
+                    .hasMessageContaining("has written nothing");
             group.write("a");
             group.assertAllHave("a");
         }

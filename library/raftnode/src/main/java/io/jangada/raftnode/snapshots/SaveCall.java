@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -22,14 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of {@link DirectoryState#saveAsync}, and the files that it writes on the real file system. Thread-safe. The methods block. */
 final class SaveCall {
-    /** What the host knows of a state that has got no command since its load. */
-    enum Known {
-        NOTHING,
-        /** The loaded files had no bytes. */
-        BLANK,
-        /** The loaded directory was empty. */
-        EMPTY
-    }
 
     private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
     private static final String PINS = "pins";
@@ -39,6 +32,7 @@ final class SaveCall {
     private final Path directory;
     private final long sessionsBytes;
     private final boolean mayBeBlank;
+    private final Set<String> blankNames;
     private final boolean isRedundant;
     private final Future<?> end;
     /** The files at the return, and later at the end. Written by the thread in {@link #await}, read by any thread. */
@@ -46,14 +40,20 @@ final class SaveCall {
     /** The shared files at the return; null once the listing is final. Belongs to the thread in {@link #await}. */
     private @Nullable Listing pins;
 
-    /** Makes the call, and notes the sizes of the files before the next command can append to them. Only the state machine's thread. */
-    SaveCall(DirectoryState<?> state, Path scratch, long sessionsBytes, Known known)
+    /**
+     * Makes the call, and notes the sizes of the files before the next command can append to them. Only the state machine's thread.
+     *
+     * @param blankNames the names of a save without bytes that is known to have this state; empty if there is none
+     */
+    SaveCall(DirectoryState<?> state, Path scratch, long sessionsBytes, Set<String> blankNames)
             throws IOException {
+        this.blankNames = blankNames;
+        boolean isStateEmpty = blankNames.equals(Set.of(FileTree.STATE));
         this.scratch = scratch;
         this.sessionsBytes = sessionsBytes;
         directory = Files.createDirectories(scratch.resolve(FileTree.STATE));
         try {
-            mayBeBlank = known != Known.NOTHING || state.maySaveNothing();
+            mayBeBlank = isStateEmpty || state.maySaveNothing();
             end = requireNonNull(state.saveAsync(directory), "saveAsync has returned null");
         } catch (Exception own) {
             throw failure(own);
@@ -68,7 +68,7 @@ final class SaveCall {
             awaitEnd(); // The caller deletes the directory.
             throw failed;
         }
-        isRedundant = known == Known.EMPTY && listing.isBlank();
+        isRedundant = isStateEmpty && listing.isBlank();
     }
 
     private static IOException failure(@Nullable Throwable own) {
@@ -94,7 +94,7 @@ final class SaveCall {
             items.removeIf(item -> item.name().startsWith(FileTree.STATE)
                     && !item.name().equals(FileTree.STATE));
         }
-        if (listing.isBlank() && !mayBeBlank) {
+        if (listing.isBlank() && !mayBeBlank && !listing.names().equals(blankNames)) {
             throw BadSaveException.blank();
         }
         return new FileTree(FileTree.REAL_DISK, directory, items, false);

@@ -38,7 +38,6 @@ final class SaveHealth {
     private @Nullable Path inspected;
     /** The files of that save when they were last found intact. */
     private Listing intact = Listing.EMPTY;
-    private SaveSpace space = SaveSpace.NONE;
     /** The files of that save that were no links to the state's own. The next save probably writes as much. */
     private long writtenBytes;
     private long inspectedNanos;
@@ -46,10 +45,11 @@ final class SaveHealth {
     private long activeNanos;
     private Optional<SaveCall> unfinished = Optional.empty();
     private long unfinishedNanos;
-    /** These four are written by the watch, and read by any thread. */
+    /** These five are written by the watch, and read by any thread. */
     private volatile @Nullable String flaw;
     private volatile @Nullable String shortage;
     private volatile boolean hangs;
+    private volatile SaveSpace space = SaveSpace.NONE;
     private volatile long lastFreeBytes = Long.MAX_VALUE;
     /** Written by the node loop, read by any thread. */
     private volatile @Nullable Exception failure;
@@ -184,9 +184,9 @@ final class SaveHealth {
         return paddingBytes + now.toLoadSuccessor(copiedBytes);
     }
 
-    /** Why a recovery in place would fail after its decision. It loads the last save, writes a stream, and unpacks that. Any thread. */
+    /** Why a recovery in place would fail after its decision. Any thread. */
     Optional<String> obstacleToRecovery() {
-        long neededBytes = 2 * saves.bytes();
+        long neededBytes = space.toRecover();
         long freeBytes = lastFreeBytes;
         return neededBytes > freeBytes
                 ? Optional.of(SaveSpace.shortage("recover", neededBytes, freeBytes))

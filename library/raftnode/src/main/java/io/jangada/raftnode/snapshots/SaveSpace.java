@@ -11,22 +11,30 @@ import java.util.function.Predicate;
  * @param copiedBytes the files that a load copies
  * @param growthBytes those of them that the working copy now shares with the save, so that a load takes their space for good
  * @param unsharedBytes the files that only the save has, so that its deletion frees their space
+ * @param streamBytes its size as a stream
  */
-record SaveSpace(long bytes, long copiedBytes, long growthBytes, long unsharedBytes) {
+record SaveSpace(long bytes, long copiedBytes, long growthBytes, long unsharedBytes,
+        long streamBytes) {
 
-    static final SaveSpace NONE = new SaveSpace(0, 0, 0, 0);
+    static final SaveSpace NONE = new SaveSpace(0, 0, 0, 0, 0);
 
     static SaveSpace of(FileTree tree, Listing now, Predicate<Path> neverChanges) {
         Predicate<String> isCopied = Predicate.not(tree.linkable(neverChanges, now)::contains);
         FileTree loaded = tree.forLoad(neverChanges);
         return new SaveSpace(tree.bytes(name -> true), loaded.bytes(isCopied),
                 loaded.bytes(isCopied.and(now::isShared)),
-                tree.bytes(name -> !now.isShared(name)));
+                tree.bytes(name -> !now.isShared(name)),
+                tree.items().stream().mapToLong(Manifest.Item::bytes).sum());
     }
 
     /** The free space for the copies of a successor's load. This save is deleted before that load. */
     long toLoadSuccessor(long successorCopiedBytes) {
         return Math.max(0, successorCopiedBytes - unsharedBytes);
+    }
+
+    /** The free space for a recovery in place. It loads this save, writes a stream, unpacks that, and loads the result. */
+    long toRecover() {
+        return growthBytes + streamBytes + bytes;
     }
 
     /** Says that the free space is not enough for {@code purpose}. */

@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,8 @@ public final class WorkingState<R> {
     private final SavedSessions sessions = new SavedSessions();
     private DirectoryProbe.Listener listener = new DirectoryProbe.Listener() {};
     private @Nullable Saves saves;
-    private SaveCall.Known known = SaveCall.Known.NOTHING;
+    /** The names in the loaded save, if that had no bytes, and no command has followed; otherwise empty. */
+    private Set<String> blankNames = Set.of();
     /** Written by the state machine's thread, read by any thread. */
     private volatile @Nullable SaveCall lastCall;
 
@@ -115,7 +118,7 @@ public final class WorkingState<R> {
         listener.loading();
         try {
             state.load(copy.state());
-            known = describe(copy);
+            blankNames = namesIfBlank(copy);
         } catch (Exception own) {
             throw new IOException("the state machine's load() has failed"
                     + (copy.isEmpty()
@@ -127,18 +130,16 @@ public final class WorkingState<R> {
         }
     }
 
-    private static SaveCall.Known describe(FileTree loaded) {
-        if (loaded.isEmpty()) {
-            return SaveCall.Known.EMPTY;
-        }
-        return loaded.items().stream()
-                .anyMatch(item -> item.name().startsWith(FileTree.STATE) && item.bytes() > 0)
-                        ? SaveCall.Known.NOTHING
-                        : SaveCall.Known.BLANK;
+    private static Set<String> namesIfBlank(FileTree loaded) {
+        List<Manifest.Item> own = loaded.items().stream()
+                .filter(item -> item.name().startsWith(FileTree.STATE)).toList();
+        return own.stream().anyMatch(item -> item.bytes() > 0)
+                ? Set.of()
+                : own.stream().map(Manifest.Item::name).collect(Collectors.toSet());
     }
 
     public R apply(Command command) throws IOException {
-        known = SaveCall.Known.NOTHING;
+        blankNames = Set.of();
         try {
             state.beforeApply(command.id());
             R result = state.apply(command.data());
@@ -181,7 +182,7 @@ public final class WorkingState<R> {
         try {
             awaitLastCall();
             call = new SaveCall(state, scratch, sessions.save(scratch.resolve(FileTree.SESSIONS)),
-                    known);
+                    blankNames);
             lastCall = call;
             return call;
         } finally {
@@ -217,7 +218,7 @@ public final class WorkingState<R> {
     }
 
     boolean isEmpty() {
-        return known == SaveCall.Known.EMPTY;
+        return blankNames.equals(Set.of(FileTree.STATE));
     }
 
     public SavedSessions sessions() {
