@@ -235,8 +235,7 @@ public final class RecoveryPlanner {
     }
 
     private boolean maybeRefuseState() {
-        node.snapshots.obstacleToRecovery().ifPresent(why -> refuse(why
-                + ". If another survivor has the same log, you can stop the group here, and plan there"));
+        node.snapshots.obstacleToRecovery().ifPresent(this::refuse);
         return result.isDone();
     }
 

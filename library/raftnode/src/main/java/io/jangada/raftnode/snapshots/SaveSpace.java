@@ -34,7 +34,8 @@ record SaveSpace(long bytes, long copiedBytes, long growthBytes, long unsharedBy
 
     /** The free space for a recovery in place. It loads this save, writes a stream, unpacks that, and loads the result. */
     long toRecover() {
-        return growthBytes + streamBytes + bytes;
+        long unlinkedBytes = Math.max(0, copiedBytes - bytes); // A load gives each name of a changing file its own copy.
+        return growthBytes + streamBytes + bytes + 2 * unlinkedBytes;
     }
 
     /** Says that the free space is not enough for {@code purpose}. */
