@@ -21,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -45,25 +44,20 @@ public final class FirstStates implements GroupPart {
     private final Set<Long> cleared = new HashSet<>();
     /** Written by the node loop, read by any thread. */
     private final Set<Long> differing = new ConcurrentSkipListSet<>();
-    /** The range of terms and the checksum; empty if this member has nothing to compare. */
+    /** The range of terms and the checksum. */
     private final Bytes own;
     private long dueNanos;
 
-    public FirstStates(Group group, Questions questions, OptionalLong checksum) {
+    public FirstStates(Group group, Questions questions, long checksum) {
         this.group = group;
         this.questions = questions;
-        own = checksum.isEmpty()
-                ? Bytes.EMPTY
-                : new FieldWriter().int64(Generations.range(group.status().term()))
-                        .int64(checksum.getAsLong()).toBytes();
+        own = new FieldWriter().int64(Generations.range(group.status().term()))
+                .int64(checksum).toBytes();
         dueNanos = group.nanos();
     }
 
     @Override
     public void tick(long nowTick) {
-        if (own.isEmpty()) {
-            return;
-        }
         for (long peer : List.copyOf(open.keySet())) {
             if (requireNonNull(open.get(peer)).isDone()
                     && requireNonNull(open.remove(peer))

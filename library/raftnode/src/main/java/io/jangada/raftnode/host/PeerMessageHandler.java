@@ -84,7 +84,8 @@ final class PeerMessageHandler implements NetworkListener {
             case PeerMessage.ChecksumWanted asked -> {
                 CompletableFuture<?> unusedEnd = group(asked.group()).map(
                         node -> asked.index() == FirstStates.INDEX
-                                ? CompletableFuture.completedFuture(node.firstStates.answer())
+                                ? CompletableFuture.completedFuture(node.firstStates
+                                        .map(FirstStates::answer).orElse(Bytes.EMPTY))
                                 : node.comparisons.answer(asked.index(), asked.programVersion()))
                         .orElse(CompletableFuture.completedFuture(Bytes.EMPTY)).thenAccept(
                                 body -> reply.accept(new PeerMessage.Answer(asked.number(), body)));

@@ -73,6 +73,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,7 +111,8 @@ public final class RunningNode<R> {
     final Outbox outbox;
     final LazyApplies applies;
     final Comparisons comparisons;
-    final FirstStates firstStates;
+    /** Empty unless this member is one of several founders with a first state. */
+    final Optional<FirstStates> firstStates;
     final Diagnosis diagnosis;
     final FounderCheck founderCheck;
     /** The parts, in the order in which they tick and stop. */
@@ -208,12 +210,15 @@ public final class RunningNode<R> {
         comparisons = new Comparisons(group, loop, effects, host.questions,
                 new OwnChecksum(saves == null || guarded.isComparable(), setup, applier),
                 host.settings.version(), guarded.isComparable());
-        firstStates = new FirstStates(group, host.questions, firstChecksum);
+        firstStates = firstChecksum.stream()
+                .mapToObj(checksum -> new FirstStates(group, host.questions, checksum)).findAny();
         diagnosis = new Diagnosis(recovery, host.peers);
         founderCheck = new FounderCheck(recovery, host.ledger, choice);
-        all = List.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, recovery,
-                membership, log, snapshots, comparisons, firstStates, diagnosis, leadership,
-                founderCheck);
+        all = Stream.concat(
+                Stream.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, recovery,
+                        membership, log, snapshots, comparisons, diagnosis, leadership,
+                        founderCheck),
+                firstStates.stream()).toList();
 
         storage.flow().wakeWith(() -> loop.handle(new GroupEvent.TurnBegan()));
         snapshots.firstIndex(storage.firstIndex());
@@ -279,7 +284,7 @@ public final class RunningNode<R> {
                 why -> problems.add(new MemberDetails.Problem(GroupProblem.LOG_UNREADABLE, why)));
         if (!status.stopped()) {
             problems.addAll(snapshots.problems());
-            firstStates.problem().ifPresent(problems::add);
+            firstStates.flatMap(FirstStates::problem).ifPresent(problems::add);
         }
         return new MemberDetails(group.id(), Generations.of(status.last().term()),
                 host.settings.version(), status, diagnosis.followers(), problems);

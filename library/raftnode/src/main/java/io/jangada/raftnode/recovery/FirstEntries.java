@@ -10,6 +10,7 @@ import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a log without committed entries may take a leader's entries. Such a log has its members from the configuration, and its first index
  * matches the leader's whatever that list says. So the member asks for a snapshot, which has the true members, if it has lost data or its
- * leader does not name the same members at the same index. Thread-safe: concurrent maps, and a flag that only rises.
+ * leader does not name the same members at the same index. Thread-safe: a concurrent map, and volatile fields.
  */
 public final class FirstEntries {
     /** What a peer's answers say about this member's list. Without a verdict, none has named voters of this generation. */
@@ -34,9 +35,9 @@ public final class FirstEntries {
     private final Inbox inbox;
     private final VotingRight right;
     private final LongPredicate isCommitKnown;
-    private final Map<Long, Verdict> verdicts = new ConcurrentHashMap<>();
-    /** By peer, the other founders that it has named. */
-    private final Map<Long, Electorate> otherLists = new ConcurrentHashMap<>();
+    private final Map<Long, Verdict> verdicts = new ConcurrentHashMap<>(2);
+    /** By peer, the other founders that it has named. Replaced by the node loop, read by any thread. */
+    private volatile Map<Long, Electorate> otherLists = Map.of();
     /** Written and read by the network's threads. */
     private volatile boolean isConfirmed;
 
@@ -56,11 +57,12 @@ public final class FirstEntries {
     void peerNames(long peer, @Nullable Electorate voters, boolean isOlder) {
         Electorate own = group.status().electorate();
         boolean wasAskedAgain = asks(peer);
+        Map<Long, Electorate> others = new HashMap<>(otherLists);
+        others.remove(peer);
         if (voters != null && voters.index() == own.index() && !voters.equals(own)) {
-            otherLists.put(peer, voters);
-        } else {
-            otherLists.remove(peer);
+            others.put(peer, voters);
         }
+        otherLists = Map.copyOf(others);
         // Voters from before the beginning of the log are an earlier generation's.
         if (wasAskedAgain || (voters != null && voters.index() >= own.index())) {
             verdicts.put(peer,
