@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -174,7 +175,12 @@ class CheckpointSpaceTest {
                 return node().status().applied() == leader.node().status().applied()
                         && !reports("has removed");
             });
-            return (Long) ((ProposalResult.Applied<?>) node().propose(Bytes.EMPTY).get()).result();
+            ProposalResult<?> counted = node().propose(Bytes.EMPTY).get();
+            try (var flush = new FlushOptions()) {
+                // RocksDB preallocates 70 MiB for its own log, which does not shrink with this test.
+                requireNonNull(counter.db).flush(flush);
+            }
+            return (Long) ((ProposalResult.Applied<?>) counted).result();
         }
 
         void compact() throws RocksDBException {
