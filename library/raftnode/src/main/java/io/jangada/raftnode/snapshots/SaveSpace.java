@@ -12,11 +12,12 @@ import java.util.function.Predicate;
  * @param growthBytes those of them that the working copy now shares with the save, so that a load takes their space for good
  * @param unsharedBytes the files that only the save has, so that its deletion frees their space
  * @param streamBytes its size as a stream
+ * @param unlinkedBytes what a load adds, because it gives each name of a changing file its own copy
  */
 record SaveSpace(long bytes, long copiedBytes, long growthBytes, long unsharedBytes,
-        long streamBytes) {
+        long streamBytes, long unlinkedBytes) {
 
-    static final SaveSpace NONE = new SaveSpace(0, 0, 0, 0, 0);
+    static final SaveSpace NONE = new SaveSpace(0, 0, 0, 0, 0, 0);
 
     static SaveSpace of(FileTree tree, Listing now, Predicate<Path> neverChanges) {
         Predicate<String> isCopied = Predicate.not(tree.linkable(neverChanges, now)::contains);
@@ -24,7 +25,8 @@ record SaveSpace(long bytes, long copiedBytes, long growthBytes, long unsharedBy
         return new SaveSpace(tree.bytes(name -> true), loaded.bytes(isCopied),
                 loaded.bytes(isCopied.and(now::isShared)),
                 tree.bytes(name -> !now.isShared(name)),
-                tree.items().stream().mapToLong(Manifest.Item::bytes).sum());
+                tree.items().stream().mapToLong(Manifest.Item::bytes).sum(),
+                loaded.bytes(name -> true) - tree.bytes(name -> true));
     }
 
     /** The free space for the copies of a successor's load. This save is deleted before that load. */
@@ -34,7 +36,6 @@ record SaveSpace(long bytes, long copiedBytes, long growthBytes, long unsharedBy
 
     /** The free space for a recovery in place. It loads this save, writes a stream, unpacks that, and loads the result. */
     long toRecover() {
-        long unlinkedBytes = Math.max(0, copiedBytes - bytes); // A load gives each name of a changing file its own copy.
         return growthBytes + streamBytes + bytes + 2 * unlinkedBytes;
     }
 

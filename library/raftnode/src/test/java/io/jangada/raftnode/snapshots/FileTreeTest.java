@@ -60,6 +60,20 @@ class FileTreeTest {
     }
 
     @Test
+    void aRecoveryNeedsSpaceForEachNameOfAChangingFile(@TempDir Path state) throws IOException {
+        int block = 4_096;
+        Files.write(state.resolve("fixed"), new byte[block]);
+        Manifest.Item changing = new Manifest.Item("state/a", block, 0);
+        var tree = new FileTree(disk, state, List.of(changing, changing.linkedAs("state/b"),
+                new Manifest.Item("state/fixed", block, 0)), false);
+
+        SaveSpace space = SaveSpace.of(tree, Listing.of(state), file -> file.endsWith("fixed"));
+
+        assertThat(space.toRecover()).as("a stream, its files, and one more copy")
+                .isEqualTo(7 * block);
+    }
+
+    @Test
     void otherStreamsAreRefused() throws IOException {
         byte[] flat = new Manifest(0, 0, AppliedState.NONE, List.of()).encode().toByteArray();
         assertThatThrownBy(() -> unpack(flat)).hasMessageContaining("version 1, not 2");
