@@ -70,7 +70,7 @@ class FileTreeTest {
         SaveSpace space = SaveSpace.of(tree, Listing.of(state), file -> file.endsWith("fixed"));
 
         assertThat(space.toRecover()).as("a stream, its files, and one more copy")
-                .isEqualTo(7 * block);
+                .isEqualTo(7L * block);
     }
 
     @Test
