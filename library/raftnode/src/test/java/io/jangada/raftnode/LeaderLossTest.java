@@ -59,6 +59,30 @@ class LeaderLossTest {
     }
 
     @Test
+    void writesGoOnWithinATickAfterANeededVoterHasRestoredItsSnapshot() throws IOException {
+        start(options -> options.snapshotCount(5).catchUpEntries(1));
+        long lagging = follower % 3 + 1;
+        cluster.hub.isolate(lagging);
+        cluster.loops.runFor(ELECTION_TIMEOUT.multipliedBy(3));
+        for (int i = 0; i < 20; i++) {
+            cluster.write(leader, "more");
+        }
+        cluster.stalls.stallApplies(lagging, true);
+        cluster.hub.heal();
+        cluster.await(() -> cluster.node(lagging).snapshotProgress().stream()
+                .anyMatch(one -> one.step() == SnapshotProgress.Step.RESTORING), "a restore");
+
+        cluster.crash(leader);
+        cluster.loops.runFor(ELECTION_TIMEOUT.multipliedBy(3));
+        assertThat(cluster.leader()).isZero();
+        cluster.stalls.stallApplies(lagging, false);
+        var result = propose(follower, "last");
+        cluster.loops.runFor(TICK);
+
+        assertThat(result.getNow(null)).isInstanceOf(ProposalResult.Applied.class);
+    }
+
+    @Test
     void withLeaseReadsTheOthersKeepTheirPromise() throws IOException {
         start(options -> options.readOnly(ReadOnlyMode.LEASE));
         long term = cluster.node(leader).status().term();

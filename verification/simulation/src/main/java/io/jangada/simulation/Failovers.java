@@ -2,6 +2,7 @@
 package io.jangada.simulation;
 
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.SnapshotProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +79,9 @@ final class Failovers {
         if (!applies || !old.isLeader() || !isSettled(process, old)) {
             return;
         }
-        Duration timeout = world.scenario().electionTimeout();
-        unlessDisturbed(timeout.dividedBy(2), () -> checkLeader(old));
+        expectLeader(old);
         if (answersAtOnce) {
+            Duration timeout = world.scenario().electionTimeout();
             Set<Long> waiting = new TreeSet<>(open.keySet());
             unlessDisturbed(timeout.plus(ANSWER), () -> checkAnswers(old, waiting));
         }
@@ -109,6 +110,24 @@ final class Failovers {
                 world.invariants().keep(check);
             }
         });
+    }
+
+    /* A voter sends no response while it restores a snapshot, so the time counts from the end of that. */
+    private void expectLeader(RaftStatus old) {
+        boolean wasRestoring = isRestoring(old);
+        unlessDisturbed(world.scenario().electionTimeout().dividedBy(2), () -> {
+            if (world.leader().isEmpty() && (wasRestoring || isRestoring(old))) {
+                expectLeader(old);
+            } else {
+                checkLeader(old);
+            }
+        });
+    }
+
+    private boolean isRestoring(RaftStatus old) {
+        return world.processes().stream().filter(one -> old.confState().voters().contains(one.id()))
+                .flatMap(one -> one.node().snapshotProgress().stream())
+                .anyMatch(progress -> progress.step() == SnapshotProgress.Step.RESTORING);
     }
 
     private void checkLeader(RaftStatus old) {
