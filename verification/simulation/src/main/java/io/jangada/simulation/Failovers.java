@@ -114,9 +114,9 @@ final class Failovers {
 
     /* A voter sends no response while it restores a snapshot, so the time counts from the end of that. */
     private void expectLeader(RaftStatus old) {
-        boolean wasRestoring = isRestoring(old);
+        boolean hasWaited = majorityWaitsForRestore(old);
         unlessDisturbed(world.scenario().electionTimeout().dividedBy(2), () -> {
-            if (world.leader().isEmpty() && (wasRestoring || isRestoring(old))) {
+            if (world.leader().isEmpty() && (hasWaited || majorityWaitsForRestore(old))) {
                 expectLeader(old);
             } else {
                 checkLeader(old);
@@ -124,10 +124,13 @@ final class Failovers {
         });
     }
 
-    private boolean isRestoring(RaftStatus old) {
-        return world.processes().stream().filter(one -> old.confState().voters().contains(one.id()))
-                .flatMap(one -> one.node().snapshotProgress().stream())
-                .anyMatch(progress -> progress.step() == SnapshotProgress.Step.RESTORING);
+    private boolean majorityWaitsForRestore(RaftStatus old) {
+        List<Long> voters = old.confState().voters();
+        long restoringCount = world.processes().stream()
+                .filter(one -> voters.contains(one.id()) && one.node().snapshotProgress().stream()
+                        .anyMatch(progress -> progress.step() == SnapshotProgress.Step.RESTORING))
+                .count();
+        return voters.size() - 1 - restoringCount <= voters.size() / 2;
     }
 
     private void checkLeader(RaftStatus old) {
