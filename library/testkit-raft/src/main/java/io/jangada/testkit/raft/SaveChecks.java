@@ -9,13 +9,11 @@ import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +25,6 @@ final class SaveChecks implements DirectoryProbe.Listener {
     private static final int COMMANDS_MAX = 128;
     private static final String LOAD_RULE = ". load() must drop all old data, even for an empty directory,"
             + " and a save must have the whole state of the moment of its call";
-    private static final Pattern IDENTITY_HASH = Pattern.compile("@\\p{XDigit}+");
 
     /** @param text the result when it was returned; the object may change later */
     private record Applied(Command command, @Nullable Object result, String text) {}
@@ -51,7 +48,7 @@ final class SaveChecks implements DirectoryProbe.Listener {
     @Override
     public void applied(Command command, @Nullable Object result) {
         if (++commandCount <= COMMANDS_MAX && current != null) {
-            current.later().add(new Applied(command, result, describe(result)));
+            current.later().add(new Applied(command, result, ResultText.of(result)));
         }
     }
 
@@ -124,10 +121,10 @@ final class SaveChecks implements DirectoryProbe.Listener {
         for (Applied first : commands) {
             Object result = requireNonNull(state).apply(first.command());
             if (!Objects.deepEquals(result, first.result())
-                    && !describe(result).equals(first.text())) {
+                    && !ResultText.of(result).equals(first.text())) {
                 throw afterLoad(
                         "the command at index " + first.command().index() + " returns "
-                                + describe(result)
+                                + ResultText.of(result)
                                 + " instead of " + first.text());
             }
         }
@@ -136,13 +133,6 @@ final class SaveChecks implements DirectoryProbe.Listener {
     private static IOException afterLoad(String finding) {
         return new IOException(
                 "after the load of an earlier save, " + finding + LOAD_RULE);
-    }
-
-    /** For results without {@code equals}. */
-    private static String describe(@Nullable Object result) {
-        return result instanceof byte[] bytes
-                ? Arrays.toString(bytes)
-                : IDENTITY_HASH.matcher(String.valueOf(result)).replaceAll("");
     }
 
     /** Checks the saves of a member whose process has ended, and deletes them. Returns a mistake, because the end must go on. */

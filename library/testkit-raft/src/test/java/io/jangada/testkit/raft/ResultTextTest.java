@@ -1,0 +1,47 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.testkit.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.model.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class ResultTextTest {
+    private record Reply(Object value) {}
+
+    static Stream<IntFunction<Object>> results() {
+        return Stream.of(n -> n, n -> "key@" + n, n -> new byte[]{(byte) n}, n -> new long[]{n},
+                ResultTextTest::bytes, n -> ByteBuffer.allocate(4).putInt(0, n),
+                n -> new Reply(bytes(n)), n -> new Reply(new byte[]{(byte) n}),
+                n -> Optional.of(bytes(n)), n -> Arrays.asList(null, new Object(), bytes(n)),
+                n -> Set.of(new Object(), bytes(n)), n -> Map.of("key", bytes(n)));
+    }
+
+    private static Bytes bytes(int n) {
+        return Bytes.utf8(Integer.toString(n));
+    }
+
+    @ParameterizedTest
+    @MethodSource("results")
+    void onlyTheContentDecides(IntFunction<Object> result) {
+        assertThat(ResultText.of(result.apply(1))).isEqualTo(ResultText.of(result.apply(1)))
+                .isNotEqualTo(ResultText.of(result.apply(2)));
+    }
+
+    @Test
+    void aResultMayContainItself() {
+        Object[] cycle = new Object[1];
+        cycle[0] = cycle;
+
+        assertThat(ResultText.of(cycle)).isEqualTo("[[[[[[[...]]]]]]]");
+    }
+}
