@@ -6,16 +6,19 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,19 +28,25 @@ import org.jspecify.annotations.Nullable;
 final class ResultText {
     private static final Pattern IDENTITY_HASH = Pattern.compile("@\\p{XDigit}+");
     /** A result may contain itself. */
-    private static final int DEPTH_MAX = 6;
+    private static final int DEPTH_MAX = 10;
+    /** The kit keeps the text of each result, so longer texts and bytes appear as a checksum. */
+    private static final int LENGTH_MAX = 1_000;
+    private static final int SHOWN_BYTES_MAX = 64;
 
     private ResultText() {}
 
     static String of(@Nullable Object result) {
-        return of(result, 0);
+        String text = of(result, 0);
+        return text.length() <= LENGTH_MAX
+                ? text
+                : "a text of " + ofBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String of(@Nullable Object result, int depth) {
         return switch (result) {
             case null -> "null";
             case CharSequence text -> text.toString();
-            case byte[] bytes -> "0x" + HexFormat.of().formatHex(bytes);
+            case byte[] bytes -> ofBytes(bytes);
             case Bytes bytes -> of(bytes.toByteArray());
             case ByteBuffer buffer -> {
                 byte[] bytes = new byte[buffer.remaining()];
@@ -58,6 +67,15 @@ final class ResultText {
         };
     }
 
+    private static String ofBytes(byte[] bytes) {
+        if (bytes.length <= SHOWN_BYTES_MAX) {
+            return "0x" + HexFormat.of().formatHex(bytes);
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes);
+        return bytes.length + " bytes with CRC32C " + Long.toHexString(checksum.getValue());
+    }
+
     private static String ofRecord(Record value, int depth) {
         List<@Nullable Object> components = new ArrayList<>();
         try {
@@ -73,12 +91,11 @@ final class ResultText {
     }
 
     private static List<String> parts(Stream<?> parts, int depth) {
-        return depth == DEPTH_MAX
-                ? List.of("...")
-                : parts.map(part -> of(part, depth + 1)).toList();
+        return parts.map(part -> depth < DEPTH_MAX ? of(part, depth + 1) : "...")
+                .toList();
     }
 
     private static String withoutIdentity(Object value) {
-        return IDENTITY_HASH.matcher(value.toString()).replaceAll("");
+        return IDENTITY_HASH.matcher(Objects.toString(value.toString())).replaceAll("");
     }
 }

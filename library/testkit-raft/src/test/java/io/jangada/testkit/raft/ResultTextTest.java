@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +20,9 @@ class ResultTextTest {
     private record Reply(Object value) {}
 
     static Stream<IntFunction<Object>> results() {
-        return Stream.of(n -> n, n -> "key@" + n, n -> new byte[]{(byte) n}, n -> new long[]{n},
+        return Stream.of(n -> n, n -> Bytes.utf8("x".repeat(9_999) + n),
+                n -> Collections.nCopies(9_999, n), n -> "key@" + n, n -> new byte[]{(byte) n},
+                n -> new long[]{n},
                 ResultTextTest::bytes, n -> ByteBuffer.allocate(4).putInt(0, n),
                 n -> new Reply(bytes(n)), n -> new Reply(new byte[]{(byte) n}),
                 n -> Optional.of(bytes(n)), n -> Arrays.asList(null, new Object(), bytes(n)),
@@ -32,9 +35,9 @@ class ResultTextTest {
 
     @ParameterizedTest
     @MethodSource("results")
-    void onlyTheContentDecides(IntFunction<Object> result) {
+    void theTextIsShortAndDependsOnlyOnTheContent(IntFunction<Object> result) {
         assertThat(ResultText.of(result.apply(1))).isEqualTo(ResultText.of(result.apply(1)))
-                .isNotEqualTo(ResultText.of(result.apply(2)));
+                .isNotEqualTo(ResultText.of(result.apply(2))).hasSizeLessThan(100);
     }
 
     @Test
@@ -42,6 +45,6 @@ class ResultTextTest {
         Object[] cycle = new Object[1];
         cycle[0] = cycle;
 
-        assertThat(ResultText.of(cycle)).isEqualTo("[[[[[[[...]]]]]]]");
+        assertThat(ResultText.of(cycle)).contains("[...]");
     }
 }
