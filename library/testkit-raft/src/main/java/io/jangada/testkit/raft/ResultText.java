@@ -12,13 +12,12 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,16 +26,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResultText {
     private static final Pattern IDENTITY_HASH = Pattern.compile("@\\p{XDigit}+");
-    /** A result may contain itself. */
+    /** A deeper result probably contains itself, so only its own {@code toString} can describe it. */
     private static final int DEPTH_MAX = 10;
-    /** The kit keeps the text of each result, so longer texts and bytes appear as a checksum. */
+    /** The kit keeps the text of each result, so longer texts and bytes appear as a hash. */
     private static final int LENGTH_MAX = 1_000;
     private static final int SHOWN_BYTES_MAX = 64;
+
+    private static final class TooDeep extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
 
     private ResultText() {}
 
     static String of(@Nullable Object result) {
-        String text = of(result, 0);
+        String text;
+        try {
+            text = of(result, 0);
+        } catch (TooDeep cyclic) {
+            text = withoutIdentity(result);
+        }
         return text.length() <= LENGTH_MAX
                 ? text
                 : "a text of " + ofBytes(text.getBytes(StandardCharsets.UTF_8));
@@ -71,9 +79,8 @@ final class ResultText {
         if (bytes.length <= SHOWN_BYTES_MAX) {
             return "0x" + HexFormat.of().formatHex(bytes);
         }
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes);
-        return bytes.length + " bytes with CRC32C " + Long.toHexString(checksum.getValue());
+        // Not a CRC: all blocks that end with their own CRC have the same one.
+        return bytes.length + " bytes with the hash " + UUID.nameUUIDFromBytes(bytes);
     }
 
     private static String ofRecord(Record value, int depth) {
@@ -91,11 +98,13 @@ final class ResultText {
     }
 
     private static List<String> parts(Stream<?> parts, int depth) {
-        return parts.map(part -> depth < DEPTH_MAX ? of(part, depth + 1) : "...")
-                .toList();
+        if (depth == DEPTH_MAX) {
+            throw new TooDeep();
+        }
+        return parts.map(part -> of(part, depth + 1)).toList();
     }
 
-    private static String withoutIdentity(Object value) {
-        return IDENTITY_HASH.matcher(Objects.toString(value.toString())).replaceAll("");
+    private static String withoutIdentity(@Nullable Object value) {
+        return IDENTITY_HASH.matcher("" + value).replaceAll("");
     }
 }

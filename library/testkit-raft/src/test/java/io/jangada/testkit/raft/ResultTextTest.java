@@ -42,9 +42,9 @@ class ResultTextTest {
 
     @Test
     void aResultMayContainItself() {
-        Object[] cycle = new Object[1];
-        cycle[0] = cycle;
+        Object[] cycle = new Object[100];
+        Arrays.fill(cycle, cycle);
 
-        assertThat(ResultText.of(cycle)).contains("[...]");
+        assertThat(ResultText.of(cycle)).isEqualTo(cycle.getClass().getName());
     }
 }
