@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,51 +28,62 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResultText {
     private static final Pattern IDENTITY_HASH = Pattern.compile("@\\p{XDigit}+");
-    /** A deeper result probably contains itself, so only its own {@code toString} can describe it. */
-    private static final int DEPTH_MAX = 10;
+    /** A result may be a graph, with very many paths. */
+    private static final int PARTS_MAX = 100_000;
+    private static final int DEPTH_MAX = 32;
     /** The kit keeps the text of each result, so longer texts and bytes appear as a hash. */
     private static final int LENGTH_MAX = 1_000;
     private static final int SHOWN_BYTES_MAX = 64;
 
-    private static final class TooDeep extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
+    /** The parts that contain the current one. */
+    private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
+    private int partCount;
 
     private ResultText() {}
 
     static String of(@Nullable Object result) {
-        String text;
-        try {
-            text = of(result, 0);
-        } catch (TooDeep cyclic) {
-            text = withoutIdentity(result);
+        ResultText whole = new ResultText();
+        String text = whole.part(result);
+        if (whole.partCount > PARTS_MAX) {
+            return "more than " + PARTS_MAX + " parts";
         }
         return text.length() <= LENGTH_MAX
                 ? text
                 : "a text of " + ofBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String of(@Nullable Object result, int depth) {
+    private String part(@Nullable Object part) {
+        if (part == null) {
+            return "null";
+        }
+        if (++partCount > PARTS_MAX || path.size() == DEPTH_MAX || !path.add(part)) {
+            return "...";
+        }
+        String text = content(part);
+        path.remove(part);
+        return text;
+    }
+
+    private String content(Object result) {
         return switch (result) {
-            case null -> "null";
             case CharSequence text -> text.toString();
             case byte[] bytes -> ofBytes(bytes);
-            case Bytes bytes -> of(bytes.toByteArray());
+            case Bytes bytes -> ofBytes(bytes.toByteArray());
             case ByteBuffer buffer -> {
                 byte[] bytes = new byte[buffer.remaining()];
                 buffer.duplicate().get(bytes);
-                yield of(bytes);
+                yield ofBytes(bytes);
             }
-            case Optional<?> optional -> parts(optional.stream(), depth).toString();
-            case Set<?> set -> parts(set.stream(), depth).stream().sorted().toList().toString();
-            case Collection<?> all -> parts(all.stream(), depth).toString();
-            case Map<?, ?> map -> of(map.entrySet(), depth);
+            case Optional<?> optional -> parts(optional.stream()).toString();
+            case Set<?> set -> parts(set.stream()).stream().sorted().toList().toString();
+            case Collection<?> all -> parts(all.stream()).toString();
+            case Map<?, ?> map -> content(map.entrySet());
             case Map.Entry<?, ?> entry ->
-                String.join("=", parts(Stream.of(entry.getKey(), entry.getValue()), depth));
-            case Record value -> ofRecord(value, depth);
+                String.join("=", parts(Stream.of(entry.getKey(), entry.getValue())));
+            case Record value -> ofRecord(value);
             case Object array when array.getClass().isArray() ->
-                parts(IntStream.range(0, Array.getLength(array)).mapToObj(i -> Array.get(array, i)),
-                        depth).toString();
+                parts(IntStream.range(0, Array.getLength(array)).mapToObj(i -> Array.get(array, i)))
+                        .toString();
             default -> withoutIdentity(result);
         };
     }
@@ -83,7 +96,7 @@ final class ResultText {
         return bytes.length + " bytes with the hash " + UUID.nameUUIDFromBytes(bytes);
     }
 
-    private static String ofRecord(Record value, int depth) {
+    private String ofRecord(Record value) {
         List<@Nullable Object> components = new ArrayList<>();
         try {
             for (RecordComponent component : value.getClass().getRecordComponents()) {
@@ -94,17 +107,14 @@ final class ResultText {
         } catch (ReflectiveOperationException inClosedModule) {
             return withoutIdentity(value);
         }
-        return value.getClass().getSimpleName() + parts(components.stream(), depth);
+        return value.getClass().getSimpleName() + parts(components.stream());
     }
 
-    private static List<String> parts(Stream<?> parts, int depth) {
-        if (depth == DEPTH_MAX) {
-            throw new TooDeep();
-        }
-        return parts.map(part -> of(part, depth + 1)).toList();
+    private List<String> parts(Stream<?> parts) {
+        return parts.map(this::part).toList();
     }
 
-    private static String withoutIdentity(@Nullable Object value) {
+    private static String withoutIdentity(Object value) {
         return IDENTITY_HASH.matcher("" + value).replaceAll("");
     }
 }

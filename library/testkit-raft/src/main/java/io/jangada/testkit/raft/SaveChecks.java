@@ -120,8 +120,8 @@ final class SaveChecks implements DirectoryProbe.Listener {
     private void checkReplay(List<Applied> commands) throws IOException {
         for (Applied first : commands) {
             Object result = requireNonNull(state).apply(first.command());
-            if (!Objects.deepEquals(result, first.result())
-                    && !ResultText.of(result).equals(first.text())) {
+            if (!ResultText.of(result).equals(first.text())
+                    && !Objects.deepEquals(result, first.result())) {
                 throw afterLoad(
                         "the command at index " + first.command().index() + " returns "
                                 + ResultText.of(result)

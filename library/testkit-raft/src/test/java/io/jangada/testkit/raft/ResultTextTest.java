@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Bytes;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,9 +44,17 @@ class ResultTextTest {
 
     @Test
     void aResultMayContainItself() {
-        Object[] cycle = new Object[100];
-        Arrays.fill(cycle, cycle);
+        List<Object> cycle = new ArrayList<>();
+        cycle.add(new Reply(cycle));
 
-        assertThat(ResultText.of(cycle)).isEqualTo(cycle.getClass().getName());
+        assertThat(ResultText.of(cycle)).isEqualTo("[Reply[...]]");
+    }
+
+    @Test
+    void theWorkForADenseGraphIsLimited() {
+        Object[][] graph = new Object[20][20];
+        Arrays.stream(graph).forEach(node -> Arrays.setAll(node, i -> graph[i]));
+
+        assertThat(ResultText.of(graph)).isEqualTo("more than 100000 parts");
     }
 }
