@@ -218,6 +218,12 @@ public final class SnapshotStore implements AutoCloseable {
                 .anyMatch(name -> SnapshotNames.index(name) < index);
     }
 
+    /** Whether {@code group} has a snapshot after {@code index}. Reads no file. Any thread. */
+    public boolean hasAfter(long group, long index) {
+        return names.newestFirst(group).stream()
+                .anyMatch(name -> SnapshotNames.index(name) > index);
+    }
+
     private void deleteUnlessHeld(String name) throws IOException {
         Path path = directory.resolve(name);
         if (!holds.containsKey(path)) {

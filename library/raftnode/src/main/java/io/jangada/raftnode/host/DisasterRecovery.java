@@ -17,6 +17,7 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -83,8 +84,10 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
         long group = stored.group();
         long term = stored.hardState().term();
         SnapshotMark first = markAlone(term, Generations.stateStart(Generations.of(term)).index());
-        if (host.snapshots.store().newest(group).filter(file -> file.id().equals(first.id()))
-                .isEmpty()) {
+        SnapshotStore snapshots = host.snapshots.store();
+        if (!snapshots.hasAfter(group, first.index() - 1)
+                || snapshots.newest(group).filter(file -> file.id().equals(first.id()))
+                        .isEmpty()) {
             writeState(config, machine, first);
         }
         host.storedMembers.destroyed(group);

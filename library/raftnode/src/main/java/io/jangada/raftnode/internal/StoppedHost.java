@@ -134,8 +134,9 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
             bindings.clear(new EntryId(term, last.index()),
                     AppliedMembership.ids(end.state().confState()));
             bindings.save();
-            if (snapshots.newest(group).filter(file -> file.id().index() > last.index())
-                    .isPresent()) { // The old leader sent it, and this member never installed it.
+            if (snapshots.hasAfter(group, last.index())
+                    && snapshots.newest(group).filter(file -> file.id().index() > last.index())
+                            .isPresent()) { // The old leader sent it, and this member never installed it.
                 snapshots.deleteBefore(group, Long.MAX_VALUE);
                 disk.syncDirectory(snapshotDirectory);
             }
