@@ -5,11 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -18,7 +15,7 @@ import java.util.random.RandomGenerator;
  * forgets tokens that were not used there for a while, and all tokens when it stops. The entry and the members' memory have only a digest
  * of the letters, so neither the log nor a snapshot reveals a token.
  *
- * <p>If there are more than {@value #TOKENS_MAX} tokens, the one that would expire first is forgotten. Thread-safe.
+ * <p>A member keeps at most {@value #TOKENS_MAX} tokens; {@code TokenTable} decides which. Thread-safe.
  */
 public final class SimpleTokens implements Tokens, AuthObserver {
     static final int TOKENS_MAX = 65_536;
@@ -27,18 +24,9 @@ public final class SimpleTokens implements Tokens, AuthObserver {
     private static final int LETTER_COUNT = 24;
     private static final int INDEX_DIGITS_MAX = 18;
 
-    private final LongSupplier clockNanos;
     private final LongSupplier appliedIndex;
     private final RandomGenerator random;
-    private final long ttlNanos;
-    private final Map<String, Session> byDigest = new ConcurrentHashMap<>();
-    private long nextSweepNanos;
-
-    private record Session(String user, long index, AtomicLong deadlineNanos) {
-        boolean isOver(long nowNanos) {
-            return nowNanos - deadlineNanos.get() >= 0;
-        }
-    }
+    private final TokenTable table;
 
     /**
      * Starts without tokens.
@@ -50,11 +38,9 @@ public final class SimpleTokens implements Tokens, AuthObserver {
      */
     public SimpleTokens(Duration ttl, LongSupplier clockNanos, LongSupplier appliedIndex,
             RandomGenerator random) {
-        this.ttlNanos = ttl.toNanos();
-        this.clockNanos = clockNanos;
         this.appliedIndex = appliedIndex;
         this.random = random;
-        this.nextSweepNanos = clockNanos.getAsLong() + ttlNanos;
+        this.table = new TokenTable(TOKENS_MAX, ttl.toNanos(), clockNanos);
     }
 
     /** The letters of a new token. */
@@ -83,13 +69,13 @@ public final class SimpleTokens implements Tokens, AuthObserver {
             return new Unknown();
         }
         long index = index(token.substring(dot + 1));
-        Session session = byDigest.get(digest(token.substring(0, dot)));
-        long nowNanos = clockNanos.getAsLong();
-        if (session != null && session.index == index && !session.isOver(nowNanos)) {
-            session.deadlineNanos.set(nowNanos + ttlNanos);
-            return new Known(new Caller(session.user, authRevision));
+        // Read first: if the entry is applied just after the look-up, its token must not count as unknown.
+        long applied = appliedIndex.getAsLong();
+        Optional<String> user = table.use(digest(token.substring(0, dot)), index);
+        if (user.isPresent()) {
+            return new Known(new Caller(user.get(), authRevision));
         }
-        return index > appliedIndex.getAsLong() ? new Later() : new Unknown();
+        return index > applied ? new Later() : new Unknown();
     }
 
     private static long index(String digits) {
@@ -100,31 +86,20 @@ public final class SimpleTokens implements Tokens, AuthObserver {
 
     @Override
     public void authenticated(String user, String tokenDigest, long index) {
-        long nowNanos = clockNanos.getAsLong();
-        if (byDigest.size() >= TOKENS_MAX || nowNanos - nextSweepNanos >= 0) {
-            nextSweepNanos = nowNanos + ttlNanos;
-            byDigest.values().removeIf(session -> session.isOver(nowNanos));
-        }
-        if (byDigest.size() >= TOKENS_MAX) {
-            byDigest.entrySet().stream()
-                    .min(Comparator.comparingLong(
-                            one -> one.getValue().deadlineNanos.get() - nowNanos))
-                    .ifPresent(first -> byDigest.remove(first.getKey()));
-        }
-        byDigest.put(tokenDigest, new Session(user, index, new AtomicLong(nowNanos + ttlNanos)));
+        table.add(user, tokenDigest, index);
     }
 
     @Override
     public void sessionsEnded(String user) {
-        byDigest.values().removeIf(session -> session.user.equals(user));
+        table.removeAllOf(user);
     }
 
     @Override
     public void allSessionsEnded() {
-        byDigest.clear();
+        table.clear();
     }
 
     int count() {
-        return byDigest.size();
+        return table.count();
     }
 }

@@ -69,18 +69,41 @@ final class SimpleTokensTest {
     }
 
     @Test
-    void tokenThatExpiresFirstIsForgottenWhenThereAreTooMany() {
-        String first = give("first", 7);
+    void floodOfLoginsEvictsItsUsersLeastRecentlyUsedTokens() {
+        String quiet = give("quiet", 7);
         nowNanos++;
-        String second = give("second", 7);
-        for (int i = tokens.count(); i < SimpleTokens.TOKENS_MAX; i++) {
-            tokens.authenticated("other", "digest-" + i, 7);
-        }
-        String last = give("last", 7);
+        String used = give("flood", 7);
+        String unused = give("flood", 7);
+        flood(SimpleTokens.TOKENS_MAX - 3);
+        assertThat(tokens.resolve(used, 1)).isEqualTo(known("flood", 1));
+
+        String last = give("flood", 7);
+        String second = give("quiet", 7);
+
         assertThat(tokens.count()).isEqualTo(SimpleTokens.TOKENS_MAX);
-        assertThat(tokens.resolve(first, 1)).isEqualTo(new Tokens.Unknown());
-        assertThat(tokens.resolve(second, 1)).isEqualTo(known("second", 1));
-        assertThat(tokens.resolve(last, 1)).isEqualTo(known("last", 1));
+        assertThat(tokens.resolve(quiet, 1)).isEqualTo(known("quiet", 1));
+        assertThat(tokens.resolve(second, 1)).isEqualTo(known("quiet", 1));
+        assertThat(tokens.resolve(unused, 1)).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(used, 1)).isEqualTo(known("flood", 1));
+        assertThat(tokens.resolve(last, 1)).isEqualTo(known("flood", 1));
+    }
+
+    @Test
+    void loginRemovesOnlyAFewExpiredTokens() {
+        flood(100);
+        nowNanos += TTL_NANOS;
+        String ignored = give("u", 7);
+        assertThat(tokens.count()).isEqualTo(101 - TokenTable.SWEEP_COUNT_MAX);
+    }
+
+    @Test
+    void tokenWhoseEntryIsAppliedDuringTheLookUpIsNotUnknown() {
+        SimpleTokens[] racing = new SimpleTokens[1];
+        racing[0] = new SimpleTokens(Duration.ofNanos(TTL_NANOS), () -> 0, () -> {
+            racing[0].authenticated("u", SimpleTokens.digest("abc"), 8);
+            return 8;
+        }, new SplittableRandom(1));
+        assertThat(racing[0].resolve("abc.8", 1)).isEqualTo(known("u", 1));
     }
 
     @Test
@@ -90,6 +113,12 @@ final class SimpleTokensTest {
         String second = give("u", 7);
         assertThat(tokens.count()).isEqualTo(1);
         assertThat(second).isNotEqualTo(ignored);
+    }
+
+    private void flood(int count) {
+        for (int i = 0; i < count; i++) {
+            tokens.authenticated("flood", "digest-" + i, 7);
+        }
     }
 
     private String give(String user, long index) {
