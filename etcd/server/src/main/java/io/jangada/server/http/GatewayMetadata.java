@@ -5,8 +5,12 @@ import io.grpc.Metadata;
 import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpScheme;
+import io.netty.handler.codec.http.cookie.Cookie;
+import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -64,14 +68,26 @@ final class GatewayMetadata {
     /**
      * The metadata for a web socket. Scripts in a browser can set no header except the protocol. So
      * {@code Sec-WebSocket-Protocol: Bearer, TOKEN} counts as an authorization (etcd: wsproxy).
+     *
+     * <p>Without another authorization, the cookie {@code token} counts. A browser adds cookies to the web sockets of any page. So unlike
+     * etcd, we ignore the cookie if the page has another origin, even one that {@code --cors} allows.
      */
-    static Metadata ofWebSocket(HttpHeaders headers) {
+    static Metadata ofWebSocket(HttpHeaders headers, HttpScheme scheme) {
         Metadata metadata = of(headers);
         String[] protocol = headers.get(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, "").split(",", 2);
         if (protocol.length == 2 && protocol[0].strip().equalsIgnoreCase(BEARER)) {
             metadata.discardAll(AUTHORIZATION);
             metadata.put(AUTHORIZATION, "Bearer " + protocol[1].strip());
         }
+        if (!metadata.containsKey(AUTHORIZATION) && !HttpAccess.isCrossOrigin(headers, scheme)) {
+            tokenCookie(headers).ifPresent(token -> metadata.put(AUTHORIZATION, "Bearer " + token));
+        }
         return metadata;
+    }
+
+    private static Optional<String> tokenCookie(HttpHeaders headers) {
+        return headers.getAll(HttpHeaderNames.COOKIE).stream()
+                .flatMap(line -> ServerCookieDecoder.STRICT.decodeAll(line).stream())
+                .filter(cookie -> cookie.name().equals("token")).map(Cookie::value).findFirst();
     }
 }

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpScheme;
 import io.netty.handler.ssl.SslHandler;
 
 /**
@@ -47,8 +48,8 @@ record HttpAccess(HttpConfig config) {
         }
     }
 
-    /* Over TLS, DNS rebinding fails: the browser refuses the certificate for the other name. */
-    private static boolean isSecure(HttpExchange exchange) {
+    /** Whether the connection uses TLS. Then DNS rebinding fails: the browser refuses the certificate for the other name. */
+    static boolean isSecure(HttpExchange exchange) {
         return exchange.context().pipeline().get(SslHandler.class) != null;
     }
 
@@ -61,6 +62,20 @@ record HttpAccess(HttpConfig config) {
     boolean allowsWebSocket(HttpHeaders request) {
         String origin = request.get(HttpHeaderNames.ORIGIN);
         return origin == null || config.allowsOrigin(origin);
+    }
+
+    /**
+     * Whether a page of another origin opens the web socket. Browsers always name the page's origin, and let it set none of these headers
+     * (RFC 6455, 10.2).
+     *
+     * @param scheme of the connection; a proxy that terminates TLS names the browser's scheme in a header
+     */
+    static boolean isCrossOrigin(HttpHeaders request, HttpScheme scheme) {
+        String origin = request.get(HttpHeaderNames.ORIGIN,
+                request.get(HttpHeaderNames.SEC_WEBSOCKET_ORIGIN)); // Its name in drafts 7 and 8.
+        String own = request.get("x-forwarded-proto", scheme.toString()) + "://"
+                + request.get(HttpHeaderNames.HOST, "");
+        return origin != null && !origin.equalsIgnoreCase(own);
     }
 
     /** The headers that tell the browser which page may read the answer to {@code request}. */

@@ -22,6 +22,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpScheme;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -84,7 +85,8 @@ final class HttpExchange {
                 : clean;
         this.parameters = parameters(uri.rawQuery());
         this.metadata = isWebSocket()
-                ? GatewayMetadata.ofWebSocket(headers())
+                ? GatewayMetadata.ofWebSocket(headers(),
+                        HttpAccess.isSecure(this) ? HttpScheme.HTTPS : HttpScheme.HTTP)
                 : GatewayMetadata.of(headers());
         this.ticket = ClientChannel.openCall(context().channel(), metadata, this::refused);
         this.body = new RequestText(ticket, this::later, http.bodyBytesMax(), this::gotTurn);
