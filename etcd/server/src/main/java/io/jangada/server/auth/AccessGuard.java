@@ -128,6 +128,27 @@ public final class AccessGuard implements ServerInterceptor {
                 : refusal(state, caller.at(state.revision()), need);
     }
 
+    /**
+     * The caller of the request that this thread handles, at the newest revision for which its credential is valid. Any thread may use the
+     * result.
+     */
+    public Supplier<Caller> currentCaller() {
+        Credential credential = Credential.Headers.KEY.get();
+        Caller caller = Caller.current();
+        return () -> renewed(credential, caller, auth.state());
+    }
+
+    /**
+     * Identifies {@code caller} again if users or roles have changed. A certificate and a valid simple token get the revision of
+     * {@code state}. A JWT and a token that has ended keep their old revision, which permits no read of keys.
+     */
+    Caller renewed(Credential credential, Caller caller, AuthState state) {
+        boolean isOld = caller.authRevision() != 0 && caller.authRevision() != state.revision();
+        return isOld && resolve(credential, state) instanceof Tokens.Known(Caller known)
+                ? known
+                : caller;
+    }
+
     /** The current users and roles: a new object after each change. Any thread. */
     public AuthState state() {
         return auth.state();

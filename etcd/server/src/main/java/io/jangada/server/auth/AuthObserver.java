@@ -11,7 +11,7 @@ public interface AuthObserver {
      */
     void authenticated(String user, String tokenDigest, long index);
 
-    /** All tokens of {@code user} have become invalid. */
+    /** All tokens of {@code user} have become invalid. Also called before the change becomes visible. */
     void sessionsEnded(String user);
 
     /** All tokens have become invalid. */

@@ -222,8 +222,11 @@ public final class AuthStore {
         }
     }
 
+    /* Ends the tokens at once, so that they cannot read what the batch writes next. The effect ends those of the batch's earlier logins. */
     private void endSessions(String user, List<Runnable> effects) {
-        effects.add(() -> observers.forEach(one -> one.sessionsEnded(user)));
+        Runnable end = () -> observers.forEach(one -> one.sessionsEnded(user));
+        end.run();
+        effects.add(end);
     }
 
     /** Makes the applied changes effective. Called before the batch becomes visible. */

@@ -231,8 +231,8 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
         return guard.refusal(credential, caller, need);
     }
 
-    /* A stream continues as long as its caller has the permission, at any revision. A unary answer must belong to the revision at which the
-     * request was permitted (etcd: doSerialize). */
+    /* A stream continues as long as its caller has the permission, at any revision. A unary answer also needs a credential that is
+     * valid at the current revision (etcd: doSerialize). */
     private synchronized Optional<EtcdError> changedRefusal() {
         AuthState state = guard.state();
         if (state == decidedBy || decidedBy == null) {
@@ -241,7 +241,7 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
         Optional<EtcdError> refusal = rule.holds() == Holds.WHILE_WAITING
                 ? standing()
                 : guard.refusal(state, getMethodDescriptor().getType() == MethodType.UNARY
-                        ? caller
+                        ? guard.renewed(credential, caller, state)
                         : caller.at(state.revision()), need);
         if (refusal.isEmpty()) {
             decidedBy = state;
@@ -256,7 +256,8 @@ final class GuardedCall<A, B> extends SimpleForwardingServerCall<A, B> {
             return refusal;
         }
         synchronized (this) {
-            return guard.refusal(guard.state(), caller, told);
+            AuthState state = guard.state();
+            return guard.refusal(state, guard.renewed(credential, caller, state), told);
         }
     }
 

@@ -9,7 +9,6 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.server.apply.TxnReader;
 import io.jangada.server.auth.AccessGuard;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.member.LocalMember;
 
 /** The reads of the KV service. Their requests are checked already. Thread-safe; no method blocks. */
@@ -33,7 +32,7 @@ final class KvReads {
 
     void txn(TxnRequest request, ScheduledCall<TxnResponse> call) {
         permit(call, TxnReader.isSerializable(request),
-                readCall(call, new TxnCall(member, counts, access, Caller.current(), request),
+                readCall(call, new TxnCall(member, counts, access, access.currentCaller(), request),
                         TxnResponse.getDefaultInstance())::begin);
     }
 

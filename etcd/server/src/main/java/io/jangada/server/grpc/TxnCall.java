@@ -28,9 +28,10 @@ import io.jangada.server.member.LocalMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A transaction that only reads. Like a range, it needs no log entry (etcd: Txn). Immutable. */
-record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller caller,
+record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Supplier<Caller> caller,
         TxnRequest request)
         implements
             Read<TxnResponse>,
@@ -41,7 +42,7 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller
         ReadView view = metered.unmetered();
         List<KeyRange> ranges = new ArrayList<>();
         TxnResponse response = reader(view, metered, ranges, allowance).read(request);
-        requirePermission(access, caller, ranges);
+        requirePermission(access, requireCurrent(access, caller), ranges);
         return response.toBuilder().setHeader(member.header(view.revision())).build();
     }
 
@@ -57,7 +58,7 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller
             Pieces all = pieces(view, reader(view, RangeReader.Source.of(view), ranges, allowance),
                     request,
                     member.header(view.revision()), ranges);
-            requirePermission(access, caller, ranges);
+            requirePermission(access, requireCurrent(access, caller), ranges);
             return Optional.of(all);
         };
     }
@@ -105,8 +106,7 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller
     /**
      * Checks the permissions again after the read, with the current users and roles. They are at least as new as the data that was read.
      *
-     * @throws RequestRejected if {@code caller} may not read {@code ranges}, or the users have changed since {@code caller} was
-     *     authenticated
+     * @throws RequestRejected if {@code caller} may not read {@code ranges}
      */
     static void requirePermission(AccessGuard access, Caller caller, List<KeyRange> ranges) {
         for (KeyRange range : ranges) { // Reading and watching need the same permission.
@@ -115,11 +115,21 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Caller
                         throw new RequestRejected(refusal);
                     });
         }
-        AuthState now = access.state();
+    }
+
+    /**
+     * Identifies the caller again after the read.
+     *
+     * @throws RequestRejected if a change of users or roles has outdated its credential
+     */
+    static Caller requireCurrent(AccessGuard access, Supplier<Caller> renewed) {
+        AuthState now = access.state(); // Read first, so that a change in between cannot make the caller look old.
+        Caller caller = renewed.get();
         // A caller without a token has no revision that could be old. It gets here only if it has read no key (etcd: doSerialize).
         if (now.enabled() && caller.authRevision() != 0
                 && Long.compareUnsigned(caller.authRevision(), now.revision()) < 0) {
             throw new RequestRejected(EtcdError.AUTH_OLD_REVISION);
         }
+        return caller;
     }
 }

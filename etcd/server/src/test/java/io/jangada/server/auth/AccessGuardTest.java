@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -154,7 +155,58 @@ final class AccessGuardTest {
         fixture.revoke("right", "b", "d");
         call.asService().sendMessage(RangeResponse.getDefaultInstance());
         assertThat(call.sent).isEmpty();
+        assertThat(call.closedWith).isEqualTo(EtcdError.PERMISSION_DENIED.status());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void readSurvivesChangesThatLeaveItsPermission(boolean hasToken) {
+        fixture.commonName = Optional.of("u");
+        FakeCall<Message, RangeResponse> call = fixture.call(KVGrpc.getRangeMethod(), READ,
+                hasToken ? asUser() : new Metadata());
+        fixture.apply(newPassword("o"));
+        fixture.revoke("right", "w", "x");
+        call.asService().sendMessage(RangeResponse.getDefaultInstance());
+        assertThat(call.sent).hasSize(1);
+    }
+
+    @Test
+    void keysOfALeaseAreReturnedAfterAChangeToAnotherUser() {
+        FakeCall<Message, LeaseTimeToLiveResponse> call = fixture.call(
+                LeaseGrpc.getLeaseTimeToLiveMethod(),
+                LeaseTimeToLiveRequest.newBuilder().setID(Places.LEASE).setKeys(true).build(),
+                asUser());
+        fixture.apply(newPassword("o"));
+        call.asService()
+                .sendMessage(LeaseTimeToLiveResponse.newBuilder().addKeys(utf8("b")).build());
+        assertThat(call.sent).hasSize(1);
+    }
+
+    @Test
+    void readIsNotAnsweredOnceItsUsersNewPasswordIsPublished() {
+        FakeCall<Message, RangeResponse> call = fixture.call(KVGrpc.getRangeMethod(), READ,
+                asUser());
+        fixture.auth
+                .onChange(() -> call.asService().sendMessage(RangeResponse.getDefaultInstance()));
+        fixture.apply(newPassword("u"));
+        assertThat(call.sent).isEmpty();
         assertThat(call.closedWith).isEqualTo(EtcdError.AUTH_OLD_REVISION.status());
+    }
+
+    @Test
+    void callerFollowsTheRevisionWhileItsTokenIsValid() throws Exception {
+        Caller first = new Caller("u", fixture.auth.state().revision());
+        var caller = Context.ROOT.withValues(Caller.KEY, first, Credential.Headers.KEY,
+                new Credential.Token(fixture.token("u"))).call(fixture.guard::currentCaller);
+        fixture.apply(newPassword("o"));
+        assertThat(caller.get()).isEqualTo(new Caller("u", first.authRevision() + 1));
+        fixture.apply(newPassword("u"));
+        assertThat(caller.get()).isEqualTo(first);
+    }
+
+    private static InternalRaftRequest.Builder newPassword(String user) {
+        return InternalRaftRequest.newBuilder().setAuthUserChangePassword(
+                AuthUserChangePasswordRequest.newBuilder().setName(user).setHashedPassword("new"));
     }
 
     @Test

@@ -114,6 +114,8 @@ class TxnCallTest {
                     .setAuthRoleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                             .setName("u").setPerm(Permission.newBuilder().setKey(KEY))));
             assertThat(refusal(access, before)).isEqualTo(EtcdError.AUTH_OLD_REVISION);
+            // An applied deletion needs only the permission to return its key-values.
+            TxnCall.requirePermission(access, before, List.of(TOLD));
             TxnCall.requirePermission(access, new Caller("u", auth.state().revision()),
                     List.of(TOLD));
         }
@@ -121,7 +123,8 @@ class TxnCallTest {
 
     private static EtcdError refusal(AccessGuard access, Caller caller) {
         try {
-            TxnCall.requirePermission(access, caller, List.of(TOLD));
+            TxnCall.requirePermission(access, TxnCall.requireCurrent(access, () -> caller),
+                    List.of(TOLD));
         } catch (RequestRejected rejected) {
             return rejected.error();
         }
