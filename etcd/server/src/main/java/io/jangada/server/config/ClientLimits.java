@@ -38,7 +38,7 @@ public record ClientLimits(int connectionsMax, int rangesWaitingMax, long respon
     public static final int RESETS_SECONDS = 30;
 
     /** The defaults of the flags. */
-    public static final ClientLimits DEFAULT = new ClientLimits(32_768, 10_000,
+    public static final ClientLimits DEFAULT = new ClientLimits(32_768, 65_536,
             Runtime.getRuntime().maxMemory() / 4, Duration.ofMinutes(1), 0, 0, Map.of());
 
     /** Limits with etcd's default for slow requests, 300 ms. */

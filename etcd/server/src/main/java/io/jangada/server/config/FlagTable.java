@@ -140,7 +140,7 @@ public final class FlagTable {
             console-cert-auth | bool | false | used | With --client-cert-auth, authenticates console users by browser certificate. Leave it off behind a proxy that presents its own certificate.
             client-cert-allowed-cn | string | | used | Comma-separated common names; client certificates must match one. In etcd's file: allowed-cn under client-transport-security.
             max-client-connections | number | 32768 | used | Maximum client connections, subject to the open file limit. Excess connections are closed.
-            max-waiting-ranges | number | 10000 | used | Maximum queued range and hash requests.
+            max-waiting-ranges | number | 65536 | used | Maximum queued range and hash requests.
             max-pending-response-bytes | number | 0 | used | Maximum bytes of unread large responses and events; backpressure starts at half. 0 means a quarter of the heap.
             client-stall-timeout | duration | 1m | used | Timeout for a client that stops reading a response; 0 disables it.
             max-stream-resets | number | 0 | used | Cancellations allowed in 30 s before the connection closes; 0 means unlimited, as in etcd.

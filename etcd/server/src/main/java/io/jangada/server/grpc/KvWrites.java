@@ -100,8 +100,8 @@ final class KvWrites {
             ScheduledCall<DeleteRangeResponse> call, WriteCall write) {
         DeleteRangeRequest withoutPrevKvs = request.toBuilder().clearPrevKv().build();
         WriteCost parts = WriteCost.ofResponse(
-                PartedAnswer.turnBytes(call.ticket(),
-                        ResponseMemory.FIRST_BYTES + member.config().maxRequestBytes()));
+                PartedAnswer
+                        .turnBytes(ResponseMemory.FIRST_BYTES + member.config().maxRequestBytes()));
         LocalMember.Answer answer = new LocalMember.Answer() {
             @Override
             public void done(MessageLite applied, long revision) {

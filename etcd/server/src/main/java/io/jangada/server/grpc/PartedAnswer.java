@@ -11,7 +11,6 @@ import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
-import io.jangada.server.internal.scheduler.Ticket;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -24,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Its steps run on the readers, one at a time. Any thread may release it: a lock keeps the view open during a step.
  */
 final class PartedAnswer<T extends Message> implements LongAnswer {
-    /** A view keeps old rows on the disk. Each takes at least this part of the memory for responses, which bounds their number. */
-    static final int VIEWS_MAX = 256;
 
     private final LongRanges all;
     private final ScheduledCall<T> call;
@@ -48,16 +45,15 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
         this.stream = stream;
     }
 
-    /** The turn for a response whose pieces hold {@code heldBytes}. */
-    static long turnBytes(Ticket ticket, long heldBytes) {
-        return Math.max(Math.max(heldBytes, Pieces.PART_BYTES),
-                ticket.capacity(Lane.LARGE_RESPONSES) / VIEWS_MAX);
+    /** The turn for a response whose pieces hold {@code heldBytes}. Its minimum bounds the number of open views. */
+    static long turnBytes(long heldBytes) {
+        return Math.max(heldBytes, Pieces.PART_BYTES);
     }
 
     /** Plans and sends the response, as soon as it has the memory. Does not block. */
     void begin() {
         call.context().addListener(over -> release(), Runnable::run);
-        long bytes = turnBytes(call.ticket(), ResponseMemory.FIRST_BYTES);
+        long bytes = turnBytes(ResponseMemory.FIRST_BYTES);
         if (memory.maybeCover(bytes)) {
             open();
         } else {
@@ -101,7 +97,7 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
                     .asRuntimeException());
             return;
         }
-        memory.keep(turnBytes(call.ticket(), planned.heldBytes()));
+        memory.keep(turnBytes(planned.heldBytes()));
         pieces = planned;
         stream.complete(this);
     }

@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * A range that is sent as a stream of messages, all from one revision (etcd 3.7: RangeStream). Each message is read when the client has
  * room for it. The last one has the header and the count. The first message has ten keys; the next ones grow, up to the size limit of a
- * request. Each message is a read with its own turns, and the stream holds nothing between them. For one thread at a time.
+ * request, unless memory is scarce. Each message is a read with its own turns, and the stream holds nothing between them.
+ * For one thread at a time.
  */
 final class RangeStream {
     private static final int FIRST_KEYS = 10;
@@ -99,7 +100,7 @@ final class RangeStream {
             long left = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit() - sent;
             RangePage page = view.first(rest.toBuilder().setLimit(Math.min(keys, left)).build(),
                     call.member().config().maxRequestBytes(), allowance,
-                    ResponseMemory.wholeBytesMax(call.ticket()) / 2);
+                    ResponseMemory.wholeBytesNow(call.ticket()) / 2);
             isLast = !page.hasMore() || page.keyValues().size() == left;
             if (!isLast) {
                 return RangeReader.response(page, 0).clearMore();

@@ -84,7 +84,8 @@ final class ReadCall<T extends Message> {
     }
 
     private void grow(MeteredView view, long bytes) {
-        if (parts != null && bytes > ResponseMemory.wholeBytesMax(call.ticket())) {
+        if (parts != null && bytes > ResponseMemory.FIRST_BYTES
+                && bytes > ResponseMemory.wholeBytesNow(call.ticket())) {
             throw new RequestRejected(EtcdError.REQUEST_TOO_LARGE);
         }
         view.holds(bytes);

@@ -32,6 +32,11 @@ final class ResponseMemory {
         return Math.clamp(ticket.capacity(Lane.LARGE_RESPONSES) / 2, FIRST_BYTES, WHOLE_BYTES_MAX);
     }
 
+    /** Like {@link #wholeBytesMax}, but small while memory is scarce. Each further slow reader then keeps only a page. */
+    static long wholeBytesNow(Ticket ticket) {
+        return ticket.isScarce(Lane.LARGE_RESPONSES) ? FIRST_BYTES : wholeBytesMax(ticket);
+    }
+
     /**
      * Covers the objects of a response that is being built.
      *

@@ -19,6 +19,7 @@ final class WaitingWrites {
     private static final long CHECK_NANOS = Duration.ofMillis(250).toNanos();
 
     private final LocalMember member;
+    private final ApplyPace pace;
     /** The time at which each write began to wait; the oldest first. */
     private final Map<WriteCall, Long> sinceNanos = new LinkedHashMap<>();
     private boolean isCheckScheduled;
@@ -27,6 +28,11 @@ final class WaitingWrites {
 
     WaitingWrites(LocalMember member) {
         this.member = member;
+        this.pace = new ApplyPace(member);
+    }
+
+    ApplyPace pace() {
+        return pace;
     }
 
     synchronized void add(WriteCall write) {

@@ -12,11 +12,13 @@ import io.jangada.server.internal.scheduler.Turn;
 import io.jangada.server.member.LocalMember;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a client's write through the scheduler: first the memory for a large response, then a turn to write. That turn lasts until the
- * proposal has a result, even if the client cancels. For one thread at a time; any thread may let it expire.
+ * proposal has a result, even if the client cancels; {@link ApplyPace} shrinks it before. For one thread at a time;
+ * any thread may let it expire.
  */
 final class WriteCall {
     private final WaitingWrites waiting;
@@ -69,15 +71,23 @@ final class WriteCall {
         long bytes = (long) request.getSerializedSize() + caller.user().length();
         Lane lane = cost.lane(bytes);
         long amount = cost.amount(bytes, ticket.capacity(lane));
+        long amountInFlight = cost.amountInFlight(bytes, ticket.capacity(lane));
+        ApplyPace pace = waiting.pace();
+        Consumer<Turn> begin = turn -> {
+            new Proposal(lane, turn, answer).begin(request);
+            pace.proposed(ticket, turn, amountInFlight, cost.laneCount());
+        };
         Turn free = ticket.maybeTake(lane, amount);
         if (free != null) {
-            new Proposal(lane, free, answer).begin(request);
+            begin.accept(free);
             return;
         }
         beginWait();
-        ticket.ask(lane, amount, call.loop(), turn -> call.context()
-                .run(Unexpected.guarded(() -> new Proposal(lane, turn, answer).begin(request),
-                        call.out())));
+        ticket.ask(lane, amount, call.loop(), turn -> {
+            call.context().run(Unexpected.guarded(() -> begin.accept(turn), call.out()));
+            pace.step(ticket); // For the writes behind this one.
+        });
+        pace.step(ticket);
     }
 
     private void beginWait() {

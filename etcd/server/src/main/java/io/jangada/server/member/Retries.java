@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Lets refused proposals wait for a leader. A refused proposal will never be committed, so another attempt is safe. A proposal with an
+ * Lets refused proposals wait for a leader that takes them. A refused proposal will never be committed, so another attempt is safe. A proposal with an
  * unknown outcome must not come here (law 11). Thread-safe.
  */
 final class Retries {
@@ -39,7 +39,8 @@ final class Retries {
      */
     boolean maybeReserve(DropReason reason, Answer answer, long begunNanos) {
         boolean waits = reason == DropReason.NO_LEADER || reason == DropReason.LEADER_CHANGED
-                || reason == DropReason.TRANSFER_IN_PROGRESS;
+                || reason == DropReason.TRANSFER_IN_PROGRESS
+                || reason == DropReason.UNCOMMITTED_LIMIT;
         if (!waits) {
             answer.failed(GroupErrors.refused(reason));
         } else if (clock.nanos() - begunNanos >= patienceNanos) {

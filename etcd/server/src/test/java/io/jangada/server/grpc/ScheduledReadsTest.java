@@ -132,6 +132,33 @@ class ScheduledReadsTest {
     }
 
     @Test
+    void slowListsLeaveMemoryForTheirConnection() {
+        var lists = IntStream.range(0, 3).mapToObj(i -> range(LIST)).toList();
+        lists.forEach(TicketClient::freeze);
+        one.run(1);
+
+        var get = range(key("large0").build());
+        one.run(1);
+
+        assertThat(get.isOk()).isTrue();
+        lists.forEach(TicketClient::thaw);
+    }
+
+    @Test
+    void aStreamSendsSmallMessagesWhileItsConnectionHoldsMuch() {
+        var unread = IntStream.range(0, 2).mapToObj(i -> range(LIST)).toList();
+        unread.forEach(TicketClient::freeze);
+        one.run(1);
+
+        var stream = one.call("a", one.kv::rangeStream, LIST);
+        one.run(1);
+
+        assertThat(stream.isOk()).isTrue();
+        assertThat(stream.responses).allMatch(message -> message.getSerializedSize() < 110_000);
+        unread.forEach(TicketClient::thaw);
+    }
+
+    @Test
     void openViewsAreBoundedAndCancelledListsFreeTheirTurns() {
         var lists = IntStream.range(0, 300)
                 .mapToObj(i -> one.call("agent" + i, one.kv::range, LIST)).toList();
@@ -139,7 +166,7 @@ class ScheduledReadsTest {
         one.run(1);
 
         assertThat(lists.stream().filter(TicketClient::hasParts).count())
-                .isLessThanOrEqualTo(PartedAnswer.VIEWS_MAX);
+                .isLessThanOrEqualTo(one.load(Lane.LARGE_RESPONSES).capacity() / Pieces.PART_BYTES);
         assertThat(one.load(Lane.LARGE_RESPONSES).waiting()).isPositive();
         lists.forEach(TicketClient::cancel);
     }

@@ -5,6 +5,7 @@ import static io.jangada.server.grpc.ScheduledMember.key;
 import static io.jangada.server.grpc.ScheduledMember.prefix;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.jangada.api.etcd.CompactionRequest;
@@ -16,13 +17,17 @@ import io.jangada.api.etcd.RangeRequest.SortOrder;
 import io.jangada.api.etcd.RangeRequest.SortTarget;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
+import io.jangada.api.etcd.TxnResponse;
 import io.jangada.api.lock.LockRequest;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.concurrency.LockService;
+import io.jangada.server.internal.admission.WriteCost;
 import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.scheduler.Load;
 import io.jangada.server.internal.scheduler.Turn;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -144,14 +149,64 @@ class ScheduledWritesTest {
 
     @Test
     void twoTransactionsWithManyOperationsFillTheirLane() {
-        TxnRequest.Builder txn = TxnRequest.newBuilder();
-        IntStream.range(0, 128).forEach(
-                i -> txn.addSuccessBuilder().setRequestPut(AppliedLog.put("k" + i, 1, 0).getPut()));
-        var all = Stream.generate(() -> one.call("a", one.kv::txn, txn.build())).limit(5).toList();
+        var all = batches(one, 5);
         assertThat(one.load(Lane.LARGE_WRITES).waiting()).isEqualTo(3);
 
         one.run(1);
         assertThat(all).allMatch(TicketClient::isOk);
+    }
+
+    @CanIgnoreReturnValue
+    private static List<TicketClient<TxnResponse>> batches(ScheduledMember to, int count) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        IntStream.range(0, 128).forEach(
+                i -> txn.addSuccessBuilder().setRequestPut(AppliedLog.put("k" + i, 1, 0).getPut()));
+        return Stream.generate(() -> to.call("a", to.kv::txn, txn.build())).limit(count).toList();
+    }
+
+    @Test
+    void onlyBytesLimitTheWritesThatWaitForTheirCommit() throws Exception {
+        ScheduledMember alone = new ScheduledMember(List.of(1L, 2L, 3L));
+        batches(alone, 40);
+
+        alone.virtual.loops().runFor(Duration.ofMillis(100));
+
+        Load.OfLane lane = alone.load(Lane.LARGE_WRITES);
+        assertThat(40L - lane.waiting()).isEqualTo(lane.capacity() / Lane.SMALL_BYTES_MAX);
+    }
+
+    @Test
+    void writesWaitWhileTheStateMachineIsBusy() {
+        List<Integer> waiting = new ArrayList<>();
+        var ignored = one.member.node().read(Consistency.LINEARIZABLE, () -> {
+            batches(one, 10);
+            one.run(1);
+            return waiting.add(one.load(Lane.LARGE_WRITES).waiting());
+        });
+
+        one.run(2);
+
+        assertThat(waiting).containsExactly(8);
+    }
+
+    @Test
+    void theLargestWriteLeavesRoomWhileItIsInFlight() {
+        long capacity = one.load(Lane.LARGE_WRITES).capacity();
+
+        assertThat(WriteCost.ONE.amount(1_500_000, capacity)).isGreaterThan(capacity);
+        assertThat(WriteCost.ONE.amountInFlight(1_500_000, capacity)).isEqualTo(capacity / 2);
+    }
+
+    @Test
+    void aVerySlowWriteKeepsItsLaneForLonger() throws Exception {
+        ScheduledMember alone = new ScheduledMember(List.of(1L, 2L, 3L));
+        alone.fill("k", 10_300, 1);
+        var deletions = Stream.generate(() -> alone.call("a", alone.kv::deleteRange,
+                AppliedLog.deletion().getDeleteRange())).limit(5).toList();
+
+        alone.virtual.loops().runFor(Duration.ofMillis(30));
+
+        assertThat(deletions.size() - alone.load(Lane.LARGE_WRITES).waiting()).isEqualTo(2);
     }
 
     @Test

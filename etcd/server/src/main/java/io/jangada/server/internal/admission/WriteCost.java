@@ -19,8 +19,14 @@ public record WriteCost(long rows, long responseBytes) {
     private static final int DELETION_ROWS = 8;
     private static final int COUNT_ROWS = 128;
     private static final int ROW_BYTES = 1 << 10;
-    /** The lane of small writes holds this many single operations. */
-    private static final int OPERATIONS_IN_FLIGHT = 1_024;
+    /** The work of this many single operations takes the whole lane of small writes. */
+    private static final int LANE_OPERATIONS = 1_024;
+    /** With the large writes, that stays below the 5,000 unapplied entries from which a member refuses proposals. */
+    private static final int SMALL_WRITES_MAX = 4_096;
+    /** About the memory of a proposal's objects. */
+    private static final int PROPOSAL_BYTES = 1 << 10;
+    /** Storing this much of a request takes about as long as reading a row. */
+    private static final int REQUEST_BYTES_PER_ROW = 128;
     /** A write with more work is slow. */
     static final int SMALL_ROWS_MAX = 32 * OPERATION_ROWS;
     /** A write with this much work takes the whole lane of large writes. */
@@ -89,10 +95,27 @@ public record WriteCost(long rows, long responseBytes) {
                 : Lane.LARGE_WRITES;
     }
 
-    /** The write's part of its lane, which has {@code capacity}. */
+    /** The write's part of its lane, which has {@code capacity}, while the work of applying it counts. */
     public long amount(long requestBytes, long capacity) {
-        long laneRows = rows <= SMALL_ROWS_MAX ? OPERATIONS_IN_FLIGHT * OPERATION_ROWS : LANE_ROWS;
-        return Math.max(requestBytes,
-                Math.ceilDiv(capacity * Math.clamp(rows, OPERATION_ROWS, laneRows), laneRows));
+        long laneRows = lane(requestBytes) == Lane.SMALL_WRITES
+                ? LANE_OPERATIONS * OPERATION_ROWS
+                : LANE_ROWS;
+        long work = Math.max(rows, requestBytes / REQUEST_BYTES_PER_ROW);
+        return Math.max(Math.max(requestBytes, amountInFlight(requestBytes, capacity)),
+                Math.ceilDiv(capacity * Math.clamp(work, OPERATION_ROWS, laneRows), laneRows));
+    }
+
+    /** The write's part of its lane afterwards. A write may be lost on its way to the leader, so it never fills the lane alone. */
+    public long amountInFlight(long requestBytes, long capacity) {
+        long bytesMin = lane(requestBytes) == Lane.SMALL_WRITES
+                ? Math.max(capacity / SMALL_WRITES_MAX,
+                        Math.min(PROPOSAL_BYTES, capacity / LANE_OPERATIONS))
+                : Lane.SMALL_BYTES_MAX;
+        return Math.min(Math.max(requestBytes, bytesMin), Math.ceilDiv(capacity, 2));
+    }
+
+    /** How many times the write's work would fill the lane of large writes. */
+    public long laneCount() {
+        return rows / LANE_ROWS;
     }
 }

@@ -20,6 +20,8 @@ final class Call extends Chain.Link<Call> implements Ticket {
     /** The last turn that the service has got or resized for a response; null if it has ended. */
     @Nullable
     Claim response;
+    /** Written before the service starts. */
+    boolean isStream;
     boolean hasDroppedWrite;
     boolean hasHadWriteTurn;
     /** Written with the lock; read by any thread. */
@@ -87,6 +89,23 @@ final class Call extends Chain.Link<Call> implements Ticket {
     @Override
     public long capacity(Lane lane) {
         return scheduler.queue(lane).capacity;
+    }
+
+    @Override
+    public boolean isScarce(Lane lane) {
+        synchronized (scheduler) {
+            return scheduler.queue(lane).isScarce(this);
+        }
+    }
+
+    @Override
+    public void markStream() {
+        isStream = true;
+    }
+
+    @Override
+    public void shrinkWrites() {
+        scheduler.shrinkWrites();
     }
 
     @Override

@@ -18,8 +18,8 @@ public record Capacities(Sizes sizes, ClientLimits limits) {
             case LARGE_RESPONSES -> Math.max(1, responseBytes() / 2);
             case SHORT_READS, LONG_READS -> sizes.readers();
             // The log keeps the order, so each write waits for all that are already proposed.
-            case SMALL_WRITES -> Math.min(4 * MIB, sizes.pendingWritesBytes() / 2);
-            case LARGE_WRITES -> Math.min(MIB, sizes.pendingWritesBytes() / 2);
+            case SMALL_WRITES -> Math.min(8 * MIB, sizes.pendingWritesBytes() / 2);
+            case LARGE_WRITES -> Math.min(16 * MIB, sizes.pendingWritesBytes() / 2);
         };
     }
 

@@ -11,6 +11,8 @@ final class Client {
     final Map<Object, Connection> connections = new LinkedHashMap<>();
     /** Its amount in each lane. */
     final long[] used = new long[Lane.COUNT];
+    /** The part of {@link #used} that is {@linkplain Claim#isStreamed streamed}. */
+    final long[] streamed = new long[Lane.COUNT];
     long requests;
     long receivedBytes;
     long sentBytes;
@@ -26,6 +28,8 @@ final class Client {
         /** The oldest first. */
         final Chain<Call> calls = new Chain<>();
         final long[] used = new long[Lane.COUNT];
+        /** The part of {@link #used} that is {@linkplain Claim#isStreamed streamed}. */
+        final long[] streamed = new long[Lane.COUNT];
 
         Connection(Client client, Object key) {
             this.client = client;

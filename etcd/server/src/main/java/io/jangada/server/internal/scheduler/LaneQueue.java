@@ -1,38 +1,38 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.scheduler;
 
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.SequencedSet;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whose turn it is in one lane. Clients take turns, and so do the connections of each client. The claims of a connection keep their
- * order. The scheduler's lock guards the queue.
+ * Decides whose turn it is in one lane. The scheduler's lock guards the queue.
  *
  * <p>The lane gives turns while it is below its capacity, whatever their size. So it exceeds the capacity by at most one turn, and a large
  * claim neither starves nor holds up the others. The same goes for the shares of a client and of a connection.
+ *
+ * <p>A client may read on in a stream only after another call has returned. So {@linkplain Claim#isStreamed streamed} turns always leave
+ * a quarter of the lane, and of each share, to the other claims. The two kinds wait in different lines, which alternate.
  */
 final class LaneQueue {
     /** A client that freezes keeps its memory. So it gets only a part, even while nobody else asks. */
     private static final int CLIENT_PARTS = 2;
     private static final int CONNECTION_PARTS = 8;
+    private static final int PLAIN_PARTS = 4;
     /** With its reserve, the lane of small responses holds this many times its capacity. */
     static final int RESERVE_FACTOR = 3;
 
     final Lane lane;
     final long capacity;
     final long limit;
-    /** The next client comes first, and so does its next connection. */
-    private final SequencedMap<Client, SequencedMap<Client.Connection, SequencedSet<Claim>>> waiting = new LinkedHashMap<>();
+    private final Line plainLine = new Line();
+    private final Line streamedLine = new Line();
+    private boolean isStreamedNext;
     private int waitingCount;
     private long used;
+    private long streamed;
     private long waitedNanos;
     long refusals;
 
@@ -50,10 +50,26 @@ final class LaneQueue {
         call.connection.client.used[index] += amount;
     }
 
+    void count(Claim claim, long amount) {
+        count(claim.call, amount);
+        if (claim.isStreamed) {
+            streamed += amount;
+            claim.call.connection.streamed[lane.index()] += amount;
+            claim.call.connection.client.streamed[lane.index()] += amount;
+        }
+    }
+
     /** Whether a new claim gets its turn at once. It overtakes nobody who could have a turn: the scheduler leaves no such claim waiting. */
-    boolean admits(Client.Connection connection) {
-        return (!isFull() && isBelowShare(connection.client) && isBelowShare(connection))
+    boolean admits(Claim claim) {
+        Client.Connection connection = claim.call.connection;
+        Line line = line(claim.isStreamed);
+        return (!isFull(line) && isBelowShare(connection.client, line)
+                && isBelowShare(connection, line))
                 || mayUseReserve(connection);
+    }
+
+    private Line line(boolean isStreamed) {
+        return isStreamed ? streamedLine : plainLine;
     }
 
     /* Frozen connections may have used up the share of their client, whose other connections must still get small responses. */
@@ -63,21 +79,41 @@ final class LaneQueue {
                 && used < RESERVE_FACTOR * capacity;
     }
 
-    private boolean isBelowShare(Client client) {
-        return !lane.isMemory() || client.used[lane.index()] * CLIENT_PARTS < capacity;
+    private boolean isFull(Line line) {
+        return !isBelow(1, used, streamed, line);
     }
 
-    private boolean isBelowShare(Client.Connection connection) {
-        return !lane.isMemory() || connection.used[lane.index()] * CONNECTION_PARTS < capacity;
+    private boolean isBelowShare(Client client, Line line) {
+        return !lane.isMemory() || isBelow(CLIENT_PARTS, client.used[lane.index()],
+                client.streamed[lane.index()], line);
+    }
+
+    private boolean isBelowShare(Client.Connection connection, Line line) {
+        return !lane.isMemory()
+                || isBelow(CONNECTION_PARTS, connection.used[lane.index()],
+                        connection.streamed[lane.index()], line);
+    }
+
+    private boolean isBelow(int parts, long amount, long streamedAmount, Line line) {
+        return amount * parts < capacity
+                || (line.equals(plainLine)
+                        && (amount - streamedAmount) * parts * PLAIN_PARTS < capacity);
+    }
+
+    /** See {@link Ticket#isScarce}. */
+    boolean isScarce(Call call) {
+        int index = lane.index();
+        long own = call.used[index];
+        long ofShares = Math.max((call.connection.used[index] - own) * CONNECTION_PARTS,
+                (call.connection.client.used[index] - own) * CLIENT_PARTS);
+        return 2 * Math.max(used - own, ofShares) >= capacity;
     }
 
     void add(Claim claim, Claim.Wait wait) {
-        Client.Connection connection = claim.call.connection;
         claim.wait = wait;
-        waiting.computeIfAbsent(connection.client, client -> new LinkedHashMap<>())
-                .computeIfAbsent(connection, first -> new LinkedHashSet<>()).add(claim);
+        line(claim.isStreamed).add(claim);
         waitingCount++;
-        connection.client.waitBegins(wait.sinceNanos());
+        claim.call.connection.client.waitBegins(wait.sinceNanos());
     }
 
     /**
@@ -90,85 +126,49 @@ final class LaneQueue {
         if (waitingCount == 0) {
             return null;
         }
-        Client.Connection connection = isFull() ? null : nextBelowShare();
-        if (connection == null && mayUseReserve(freed) && waits(freed.client)
-                && connectionsOf(freed.client).containsKey(freed)) {
-            connection = freed;
+        Claim claim = next(line(isStreamedNext), freed);
+        if (claim == null) {
+            return next(line(!isStreamedNext), freed);
         }
-        if (connection == null) {
-            return null;
-        }
-        var connections = connectionsOf(connection.client);
-        SequencedSet<Claim> claims = Objects.requireNonNull(connections.get(connection));
-        waiting.putLast(connection.client, connections);
-        connections.putLast(connection, claims);
-        return claims.getFirst();
+        isStreamedNext = !isStreamedNext;
+        return claim;
     }
 
-    /* The loops are short: only a few can have their whole share while the lane is not full. */
-    private Client.@Nullable Connection nextBelowShare() {
-        for (Client client : waiting.keySet()) {
-            if (isBelowShare(client)) {
-                for (Client.Connection connection : connectionsOf(client).keySet()) {
-                    if (isBelowShare(connection)) {
-                        return connection;
-                    }
-                }
-            }
+    /* The search is short: only a few can have their whole share while the lane is not full. */
+    private @Nullable Claim next(Line line, Client.Connection freed) {
+        Client.Connection connection = isFull(line)
+                ? null
+                : line.first(client -> isBelowShare(client, line), one -> isBelowShare(one, line));
+        if (connection == null && mayUseReserve(freed) && line.contains(freed)) {
+            connection = freed;
         }
-        return null;
+        return connection == null ? null : line.rotate(connection);
     }
 
     /** Ends the wait of {@code claim}. */
     void remove(Claim claim, long nowNanos) {
-        Client.Connection connection = claim.call.connection;
-        var connections = connectionsOf(connection.client);
-        Set<Claim> claims = Objects.requireNonNull(connections.get(connection));
-        claims.remove(claim);
-        if (claims.isEmpty()) {
-            connections.remove(connection);
-        }
-        if (connections.isEmpty()) {
-            waiting.remove(connection.client);
-        }
+        line(claim.isStreamed).remove(claim);
         waitingCount--;
         waitedNanos += waitNanos(claim, nowNanos);
-        connection.client.waitEnds(nowNanos);
+        claim.call.connection.client.waitEnds(nowNanos);
         claim.wait = null;
     }
 
     /** The last claim of the client, and of its connection, with the most claims that wait. */
     Claim lastOfLongestLine() {
-        var connections = Collections.max(waiting.values(), Comparator
-                .comparingInt(client -> client.values().stream().mapToInt(Set::size).sum()));
-        return Collections
-                .max(connections.sequencedValues().reversed(), Comparator.comparingInt(Set::size))
-                .getLast();
-    }
-
-    private SequencedMap<Client.Connection, SequencedSet<Claim>> connectionsOf(Client client) {
-        return Objects.requireNonNull(waiting.get(client));
+        return plainLine.lastOfLongest(); // Only reads need this, and no read is streamed.
     }
 
     private static long waitNanos(Claim claim, long nowNanos) {
         return nowNanos - Objects.requireNonNull(claim.wait).sinceNanos();
     }
 
-    private boolean waits(Client client) {
-        return waiting.containsKey(client);
-    }
-
     /** Whether another connection waits for memory that {@code holder} could free: of the lane, or of their client's share. */
     boolean blocksOthers(Client.Connection holder) {
-        return waiting.keySet().stream()
-                .filter(client -> client.equals(holder.client)
-                        || (isFull() && isBelowShare(client)))
-                .flatMap(client -> connectionsOf(client).keySet().stream())
-                .anyMatch(other -> !other.equals(holder) && isBelowShare(other));
-    }
-
-    private boolean isFull() {
-        return used >= capacity;
+        return Stream.of(plainLine, streamedLine).anyMatch(line -> line.first(
+                client -> client.equals(holder.client)
+                        || (isFull(line) && isBelowShare(client, line)),
+                other -> !other.equals(holder) && isBelowShare(other, line)) != null);
     }
 
     int waitingCount() {
@@ -180,8 +180,8 @@ final class LaneQueue {
     }
 
     Load.OfLane load(Clients clients, long nowNanos) {
-        long longestNanos = waiting.values().stream().flatMap(client -> client.values().stream())
-                .mapToLong(claims -> waitNanos(claims.getFirst(), nowNanos)).max().orElse(0);
+        long longestNanos = Stream.concat(plainLine.oldest(), streamedLine.oldest())
+                .mapToLong(claim -> waitNanos(claim, nowNanos)).max().orElse(0);
         Optional<ClientName> heaviest = clients.all().stream()
                 .filter(client -> client.used[lane.index()] > 0)
                 .max(Comparator.comparingLong(client -> client.used[lane.index()]))

@@ -5,7 +5,9 @@ import io.grpc.MethodDescriptor;
 import io.jangada.server.config.ClientLimits;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -38,6 +40,8 @@ public final class Scheduler {
     private final long stalledTicksMax;
     /** The work and the refusals that are decided, and have not run yet. */
     private final Queue<Runnable> decided = new ConcurrentLinkedQueue<>();
+    /** The turns to write that still count the work of applying, with their bytes. */
+    private final Map<Claim, Long> shrinking = new LinkedHashMap<>();
     private long ticks;
     private long rateRefusals;
 
@@ -115,7 +119,7 @@ public final class Scheduler {
     }
 
     synchronized @Nullable Turn maybeTake(Claim claim) {
-        if (claim.call.isClosed || !queue(claim.lane).admits(claim.call.connection)) {
+        if (claim.call.isClosed || !queue(claim.lane).admits(claim)) {
             return null;
         }
         grant(claim);
@@ -161,7 +165,7 @@ public final class Scheduler {
     private void begin(Claim claim, boolean needsClient) {
         claim.call.claims.add(claim);
         claim.call.setNeedsClient(claim, needsClient);
-        queue(claim.lane).count(claim.call, claim.amount);
+        queue(claim.lane).count(claim, claim.amount);
     }
 
     void hold(Call call, long bytes) {
@@ -212,11 +216,38 @@ public final class Scheduler {
     void resize(Claim claim, long amount) {
         synchronized (this) {
             if (claim.call.claims.contains(claim)) {
-                queue(claim.lane).count(claim.call, amount - claim.amount);
-                claim.amount = amount;
                 use(claim);
-                giveTurns(claim);
+                setAmount(claim, amount);
             }
+        }
+        runDecided();
+    }
+
+    private void setAmount(Claim claim, long amount) {
+        queue(claim.lane).count(claim, amount - claim.amount);
+        claim.amount = amount;
+        giveTurns(claim);
+    }
+
+    /* The turn to write counts the request from now on, so the next request may come in. */
+    void proposed(Claim write, long bytes) {
+        synchronized (this) {
+            Call call = write.call;
+            if (call.claims.contains(write) && bytes < write.amount) {
+                shrinking.put(write, bytes);
+            }
+            if (call.used[Lane.LARGE_REQUESTS.index()] > 0) {
+                call.claims.toList().stream().filter(Claim::isArrivedRequest)
+                        .forEach(this::release);
+            }
+        }
+        runDecided();
+    }
+
+    void shrinkWrites() {
+        synchronized (this) {
+            shrinking.forEach(this::setAmount);
+            shrinking.clear();
         }
         runDecided();
     }
@@ -233,7 +264,10 @@ public final class Scheduler {
         if (call.claims.remove(claim)) {
             call.setNeedsClient(claim, false);
             call.response = claim.equals(call.response) ? null : call.response;
-            queue(claim.lane).count(call, -claim.amount);
+            queue(claim.lane).count(claim, -claim.amount);
+            if (claim.lane.isWrites()) {
+                shrinking.remove(claim);
+            }
             giveTurns(claim);
         }
     }

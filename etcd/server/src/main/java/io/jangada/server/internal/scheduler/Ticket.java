@@ -38,6 +38,15 @@ public interface Ticket {
     /** The amount from which {@code lane} gives no further turn. */
     long capacity(Lane lane);
 
+    /** Whether other calls hold half of {@code lane}, or of the client's or the connection's share. */
+    boolean isScarce(Lane lane);
+
+    /** Says that the call's response is a stream. Call it before the service starts. */
+    void markStream();
+
+    /** Shrinks the turns of all {@linkplain Turn#proposed proposed} writes, of any call. It works on a closed ticket too. */
+    void shrinkWrites();
+
     /** Counts {@code bytes} more in {@link Lane#OPEN_CALLS}, or fewer if negative. This may refuse calls, also this one. */
     void hold(long bytes);
 

@@ -12,6 +12,12 @@ public interface Turn {
     /** Says that the request of a turn in {@link Lane#LARGE_REQUESTS} is complete. Until then, the member waits for the client. */
     void arrived();
 
+    /**
+     * Says that the write of this turn is in flight. The call's turn for its request ends now, and this turn shrinks to {@code bytes} at the
+     * next {@link Ticket#shrinkWrites}.
+     */
+    void proposed(long bytes);
+
     /** Gives the amount back. Further calls do nothing. */
     void end();
 }

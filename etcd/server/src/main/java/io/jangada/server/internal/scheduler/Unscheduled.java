@@ -23,6 +23,17 @@ final class Unscheduled implements Ticket, Turn {
     }
 
     @Override
+    public boolean isScarce(Lane lane) {
+        return false;
+    }
+
+    @Override
+    public void markStream() {}
+
+    @Override
+    public void shrinkWrites() {}
+
+    @Override
     public void hold(long bytes) {}
 
     @Override
@@ -62,6 +73,9 @@ final class Unscheduled implements Ticket, Turn {
 
     @Override
     public void arrived() {}
+
+    @Override
+    public void proposed(long bytes) {}
 
     @Override
     public void end() {}

@@ -84,8 +84,8 @@ final class RequestFlow<A> {
         }
     }
 
-    /* A call of KV keeps its turn, so that further requests wait at their clients. Other calls, such as a campaign, may last for ever. The
-     * service of a stream counts what it keeps of a request. */
+    /* A call of KV keeps its turn until it proposes, so that further requests wait at their clients. Other calls, such as a campaign, may
+     * last for ever. The service of a stream counts what it keeps of a request. */
     private void countRequest(int plainBytes) {
         MethodDescriptor<A, ?> method = call.getMethodDescriptor();
         hasOnlyRequest = method.getType().clientSendsOneMessage();

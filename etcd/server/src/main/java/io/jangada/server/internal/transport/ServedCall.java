@@ -97,6 +97,9 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
     /** Calls the service. {@code timeoutNanos} is empty for a call without a deadline. */
     final void start(Metadata headers, OptionalLong timeoutNanos, Ticket own) {
         ticket = own;
+        if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
+            own.markStream();
+        }
         context = lifetime.withValues(Ticket.KEY, own, AnswerStream.TRANSPORT, this);
         tracer.serverCallStarted(new TracedCall());
         if (timeoutNanos.isPresent() && timeoutNanos.getAsLong() <= 0) {

@@ -15,6 +15,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests who gets a turn and who is refused, in virtual time. A call is named "client/connection". */
 class SchedulerTest {
@@ -76,6 +78,58 @@ class SchedulerTest {
         endAll();
 
         assertThat(served).filteredOn("a/reading"::equals).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SMALL_RESPONSES", "LARGE_RESPONSES"})
+    void unreadStreamsNeverHoldUpOtherCalls(Lane lane) {
+        for (int i = 0; i < 300; i++) {
+            Ticket stream = open(i / 100 + "/" + i / 10);
+            stream.markStream();
+            stream.ask(lane, MIB, Runnable::run, unread -> {});
+        }
+        assertThat(load(lane).used()).isGreaterThanOrEqualTo(load(lane).capacity());
+
+        for (int i = 0; i < 3; i++) {
+            ask("0/0", lane, MIB);
+        }
+        assertThat(served).as("their memory is bounded too").hasSize(1);
+        endAll();
+
+        assertThat(served).hasSize(3);
+    }
+
+    @Test
+    void streamsAndOtherCallsTakeTurns() {
+        for (int i = 0; i < 5; i++) {
+            ask("a/1", Lane.LARGE_RESPONSES, MIB);
+        }
+        Ticket stream = open("a/1");
+        stream.markStream();
+        stream.ask(Lane.LARGE_RESPONSES, MIB, Runnable::run, turn -> served.add("stream"));
+
+        endAll();
+
+        assertThat(served.indexOf("stream")).isEqualTo(2);
+    }
+
+    @Test
+    void slowUploadsHoldUpNoRequestThatFitsItsWindow() {
+        ask("a/slow", Lane.LARGE_REQUESTS, 8 * MIB);
+
+        assertThat(open("a/fast").maybeTake(Lane.LARGE_REQUESTS, 40_000)).isNotNull();
+    }
+
+    @Test
+    void theNextRequestComesInWhileAWriteIsInFlight() {
+        Ticket write = ask("a/1", Lane.LARGE_REQUESTS, MIB);
+        turns.getFirst().arrived();
+        ask("a/1", Lane.LARGE_REQUESTS, MIB);
+        assertThat(served).hasSize(1);
+
+        write.ask(Lane.LARGE_WRITES, MIB, Runnable::run, turn -> turn.proposed(MIB));
+
+        assertThat(served).hasSize(2);
     }
 
     @Test
