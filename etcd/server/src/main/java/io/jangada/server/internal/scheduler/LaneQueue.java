@@ -21,6 +21,7 @@ final class LaneQueue {
     private static final int CLIENT_PARTS = 2;
     private static final int CONNECTION_PARTS = 8;
     private static final int PLAIN_PARTS = 4;
+    private static final int SCARCE_PARTS = 4;
     /** With its reserve, the lane of small responses holds this many times its capacity. */
     static final int RESERVE_FACTOR = 3;
 
@@ -106,7 +107,7 @@ final class LaneQueue {
         long own = call.used[index];
         long ofShares = Math.max((call.connection.used[index] - own) * CONNECTION_PARTS,
                 (call.connection.client.used[index] - own) * CLIENT_PARTS);
-        return 2 * Math.max(used - own, ofShares) >= capacity;
+        return SCARCE_PARTS * Math.max(used - own, ofShares) >= capacity;
     }
 
     void add(Claim claim, Claim.Wait wait) {

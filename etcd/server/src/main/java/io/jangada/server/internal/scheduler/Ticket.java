@@ -38,7 +38,7 @@ public interface Ticket {
     /** The amount from which {@code lane} gives no further turn. */
     long capacity(Lane lane);
 
-    /** Whether other calls hold half of {@code lane}, or of the client's or the connection's share. */
+    /** Whether other calls hold a quarter of {@code lane}, or of the client's or the connection's share. */
     boolean isScarce(Lane lane);
 
     /** Says that the call's response is a stream. Call it before the service starts. */
