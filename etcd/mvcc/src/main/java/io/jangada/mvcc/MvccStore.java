@@ -35,6 +35,9 @@ public final class MvccStore implements AutoCloseable {
     private final Backend backend;
     private final LatestCache cache;
     private final AbsentKeys absent;
+    private final CompactedHistory compacted = new CompactedHistory();
+    /** Imported history may have gaps before this revision, which only a compaction hides from watchers. */
+    private long gaplessRevision = NEVER_COMPACTED;
     private @Nullable CommitListener listener;
     private Compactor compactor;
     private StoredCounts storedCounts = new StoredCounts();
@@ -249,12 +252,15 @@ public final class MvccStore implements AutoCloseable {
         }
         if (isImport) {
             pending.delete(Table.META, Rows.KEY_COUNTS); // History with gaps could not bring them up to date.
+            gaplessRevision = after.revision() + 1;
         } else {
             storedCounts.maybeRenew(pending, published.reads(), after);
         }
         backend.write(pending);
         cache.written(pending);
         absent.written(pending);
+        compacted.written(pending.bytes());
+        maybeKeepCompacted(after);
         publish(after, after.counts());
         if (survey != null) {
             survey.follow(changes);
@@ -268,6 +274,19 @@ public final class MvccStore implements AutoCloseable {
         } else if (listener != null) {
             listener.committed(List.copyOf(changes), after.revision());
         }
+    }
+
+    /* This precedes the publication, so a watcher that sees the compaction also finds its snapshot. */
+    private void maybeKeepCompacted(Reads after) {
+        long readableRevision = Math.max(compactRevision(), gaplessRevision);
+        if (after.compactRevision() > readableRevision) {
+            compacted.keep(after.compactRevision(), new Published(backend.snapshot(), cache,
+                    after.revision(), readableRevision, KeyCounts.UNKNOWN));
+        }
+    }
+
+    CompactedHistory compactedHistory() {
+        return compacted;
     }
 
     ReplacedBytes replacedBytes() {
@@ -443,7 +462,7 @@ public final class MvccStore implements AutoCloseable {
 
     /**
      * Frees the disk space of compacted rows. Blocks while it rewrites the whole state; reads and
-     * writes continue.
+     * writes continue. Rows stay if an open view or a lagging watcher can still read them.
      */
     public void defragment() {
         backend.defragment();
@@ -507,6 +526,7 @@ public final class MvccStore implements AutoCloseable {
     }
 
     private void clear() {
+        compacted.clear();
         cache.clear();
         absent.clear();
         backend.clear();
@@ -564,6 +584,7 @@ public final class MvccStore implements AutoCloseable {
             closed = true;
             absent.clear();
             cancelCensus();
+            compacted.close();
             published.release();
             backend.close();
         }

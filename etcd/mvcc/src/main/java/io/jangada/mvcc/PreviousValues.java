@@ -3,15 +3,19 @@ package io.jangada.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads the previous key-values of events from history, where a watcher has requested them. Serves one task of the hub. */
 final class PreviousValues {
     private final WatchIndex requesting;
     private final ReadView view;
+    private final CompactedHistory compacted;
     private final long revisionBytesMax;
     private long bytes;
 
-    PreviousValues(WatchIndex requesting, ReadView view, long revisionBytesMax) {
+    PreviousValues(WatchIndex requesting, ReadView view, CompactedHistory compacted,
+            long revisionBytesMax) {
+        this.compacted = compacted;
         this.view = view;
         this.revisionBytesMax = revisionBytesMax;
         this.requesting = requesting;
@@ -23,11 +27,20 @@ final class PreviousValues {
         for (Event event : change.events()) {
             if (event.previousChange().isPresent() && bytes - bytesBefore < revisionBytesMax
                     && isRequested(event)) {
-                into.add(event.withPrevious(view.before(event)));
+                into.add(event.withPrevious(before(event)));
                 bytes += into.getLast().bytes();
             } else {
                 into.add(event);
             }
+        }
+    }
+
+    private Optional<KeyValue> before(Event event) {
+        if (event.revision() > view.compactRevision()) {
+            return view.before(event);
+        }
+        try (ReadView kept = compacted.view(event.revision())) {
+            return kept == null ? Optional.empty() : kept.before(event);
         }
     }
 

@@ -113,6 +113,11 @@ final class UnsyncedWatches {
         return found;
     }
 
+    /** The lowest next revision; {@link Long#MAX_VALUE} without a watcher. */
+    long oldestRevision() {
+        return byRevision.isEmpty() ? Long.MAX_VALUE : byRevision.firstKey();
+    }
+
     Set<Watch> all() {
         return places.keySet();
     }

@@ -25,12 +25,14 @@ public final class Watch {
      */
     private long nextRevision;
     private State state = State.UNSYNCED;
+    private final boolean beganCompacted;
 
     Watch(WatchHub hub, WatchRequest request, WatchListener listener, long nextRevision) {
         this.hub = hub;
         this.request = request;
         this.listener = listener;
         this.nextRevision = nextRevision;
+        this.beganCompacted = nextRevision < hub.compactRevision();
     }
 
     /** The request of this watcher. */
@@ -44,6 +46,13 @@ public final class Watch {
      */
     public boolean isSynced() {
         return state == State.SYNCED && nextRevision <= hub.revision() + 1;
+    }
+
+    /** The revision up to which the watcher has taken all its events. Not valid while the hub calls a listener. */
+    public long completeRevision() {
+        return state == State.SYNCED
+                ? Math.max(nextRevision - 1, hub.revision())
+                : nextRevision - 1;
     }
 
     /** Ends the watcher. Its listener is not called again. Idempotent. */
@@ -64,6 +73,11 @@ public final class Watch {
      */
     public void resume(Runnable afterOffer) {
         hub.resume(this, afterOffer);
+    }
+
+    /** Whether the start revision was compacted before the registration. Such a watcher ends, even if others still read that history. */
+    boolean beganCompacted() {
+        return beganCompacted;
     }
 
     State state() {

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * from history.
  * <li>If one task has too many events to offer, the heaviest watchers read theirs from history in later tasks.
  * </ol>
+ *
+ * <p>So even a current watcher may need history. A compaction therefore spares the watchers that exist already, unless they still need its
+ * revisions after 1,024 more compactions or 256 MiB of writes ({@code CompactedHistory}).
  */
 public final class WatchHub implements CommitListener {
     private final MvccStore store;
@@ -40,10 +43,13 @@ public final class WatchHub implements CommitListener {
     private final WatchIndex syncedIndex = new WatchIndex();
     private final Set<Watch> synced = new LinkedHashSet<>();
     private final UnsyncedWatches unsynced = new UnsyncedWatches();
-    private final Set<Watch> stalled = new LinkedHashSet<>();
+    /** These get no steps until they resume. */
+    private final UnsyncedWatches stalled = new UnsyncedWatches();
     /** See {@link Watch#resume(Runnable)}. */
     private final Map<Watch, Runnable> afterOffers = new LinkedHashMap<>();
+    private final List<Runnable> afterStep = new ArrayList<>();
     private final RecentHistory history;
+    private final CompactedHistory compacted;
     private final AtomicReference<@Nullable Pending> mailbox = new AtomicReference<>();
     private long revision;
     private boolean catchUpScheduled;
@@ -51,6 +57,8 @@ public final class WatchHub implements CommitListener {
     /** Whether the hub is calling listeners, which may call the hub. */
     private boolean offering;
     private long eventsTold;
+    /** The last compaction that has woken the loop. Belongs to the apply loop. */
+    private long postedCompactRevision;
     /**
      * Whether there may be watchers. If not, commits do not wake the loop. Written by the loop,
      * read also by the apply loop.
@@ -76,7 +84,9 @@ public final class WatchHub implements CommitListener {
         this.loop = loop;
         this.limits = limits;
         this.history = new RecentHistory(limits.history(), limits.pendingBytesMax() / 2);
+        this.compacted = store.compactedHistory();
         this.revision = store.revision();
+        this.postedCompactRevision = store.compactRevision();
     }
 
     /**
@@ -87,6 +97,7 @@ public final class WatchHub implements CommitListener {
      */
     public static WatchHub attach(MvccStore store, Executor loop, WatchLimits limits) {
         WatchHub hub = new WatchHub(store, loop, limits);
+        hub.compacted.open();
         store.listen(hub);
         return hub;
     }
@@ -96,9 +107,18 @@ public final class WatchHub implements CommitListener {
         return isWatched ? revision : Math.max(revision, store.revision());
     }
 
+    long compactRevision() {
+        return store.compactRevision();
+    }
+
+    /** Runs {@code task} once, at the end of the hub's next task that may raise a {@link Watch#completeRevision}. */
+    public void afterNextStep(Runnable task) {
+        afterStep.add(task);
+    }
+
     /** The number of watchers. */
     public int watchCount() {
-        return synced.size() + unsynced.count() + stalled.size();
+        return synced.size() + unsynced.count() + stalled.count();
     }
 
     /**
@@ -106,7 +126,7 @@ public final class WatchHub implements CommitListener {
      * batch.
      */
     public int unsyncedCount() {
-        return unsynced.count() + stalled.size();
+        return unsynced.count() + stalled.count();
     }
 
     /** The current load. Any thread. */
@@ -130,13 +150,13 @@ public final class WatchHub implements CommitListener {
         // Set the flag before reading the mailbox. The apply loop writes the mailbox before it
         // reads the flag, so one of the two sees the other's write.
         isWatched = true;
-        // The hub must know the store's current revision to see whether the watcher starts in the
-        // past, where history may be compacted.
-        drain();
         long next = request.startRevision() == 0
                 ? Math.max(revision, store.revision()) + 1
                 : request.startRevision();
         Watch watch = new Watch(this, request, listener, next);
+        // The hub must know the store's current revision to see whether the watcher starts in the
+        // past, where history may be compacted.
+        drain();
         settle(watch);
         publish();
         return watch;
@@ -149,7 +169,9 @@ public final class WatchHub implements CommitListener {
     public void close() {
         closed = true;
         afterOffers.clear();
-        for (Set<Watch> watches : List.of(synced, unsynced.all(), stalled)) {
+        afterStep.clear();
+        compacted.close();
+        for (Set<Watch> watches : List.of(synced, unsynced.all(), stalled.all())) {
             List.copyOf(watches).forEach(this::cancel);
         }
     }
@@ -158,6 +180,9 @@ public final class WatchHub implements CommitListener {
         leave(watch);
         watch.become(State.ENDED);
         publish();
+        if (!offering) { // Otherwise the watchers' next revisions are not settled yet.
+            releaseCompacted();
+        }
     }
 
     /*
@@ -185,6 +210,10 @@ public final class WatchHub implements CommitListener {
     public void committed(List<RevisionEvents> changes, long atRevision) {
         if (!changes.isEmpty()) {
             post(changes, atRevision);
+        }
+        if (postedCompactRevision != store.compactRevision()) {
+            postedCompactRevision = store.compactRevision();
+            loop.execute(this::releaseCompacted);
         }
     }
 
@@ -232,6 +261,21 @@ public final class WatchHub implements CommitListener {
     private void told() {
         drain();
         isWatched = watchCount() > 0;
+        endStep();
+    }
+
+    private void endStep() {
+        releaseCompacted();
+        if (!afterStep.isEmpty()) {
+            List<Runnable> due = List.copyOf(afterStep);
+            afterStep.clear();
+            due.forEach(Runnable::run);
+        }
+    }
+
+    private void releaseCompacted() {
+        compacted.releaseBefore(Math.min(revision() + 1,
+                Math.min(unsynced.oldestRevision(), stalled.oldestRevision())));
     }
 
     private void drain() {
@@ -266,7 +310,7 @@ public final class WatchHub implements CommitListener {
         if (syncedIndex.wantsPrevious()) {
             try (ReadView view = store.view()) {
                 return gather(changes, newest.revision,
-                        new PreviousValues(syncedIndex, view, limits.previousBytesMax()),
+                        new PreviousValues(syncedIndex, view, compacted, limits.previousBytesMax()),
                         limits.pendingBytesMax() - newest.bytes);
             }
         }
@@ -310,35 +354,52 @@ public final class WatchHub implements CommitListener {
         try (ReadView view = store.view()) {
             Watch first = unsynced.beginStep(revision);
             if (first.nextRevision() < view.compactRevision()) {
-                endLate(first, view.compactRevision());
+                catchUpCompacted(first, view);
             } else {
-                catchUp(first, view);
+                catchUp(first, history.at(first.nextRevision(), view), view);
             }
         }
         unsynced.endStep();
         publish();
         scheduleCatchUp();
+        endStep();
+    }
+
+    private void catchUpCompacted(Watch first, ReadView latest) {
+        try (ReadView kept = keptFor(first)) {
+            if (kept == null) {
+                endLate(first, latest.compactRevision());
+            } else {
+                catchUp(first, history.at(first.nextRevision(), kept), latest);
+            }
+        }
+    }
+
+    private @Nullable ReadView keptFor(Watch watch) {
+        return watch.beganCompacted() ? null : compacted.view(watch.nextRevision());
     }
 
     private void endLate(Watch first, long compactRevision) {
         for (Watch watch : unsynced.sharing(first, compactRevision, limits.watchersPerStep())) {
-            if (watch.state() != State.ENDED) {
-                cancel(watch);
-                watch.compacted(compactRevision);
+            try (ReadView kept = keptFor(watch)) {
+                if (kept == null && watch.state() != State.ENDED) {
+                    cancel(watch);
+                    watch.compacted(compactRevision);
+                }
             }
         }
     }
 
     /** Offers the next slice of history to {@code first}, and to the watchers that need a part of it. */
-    private void catchUp(Watch first, ReadView view) {
-        HistorySlice slice = history.at(first.nextRevision(), view);
+    private void catchUp(Watch first, HistorySlice slice, ReadView view) {
         Set<Watch> group = unsynced.sharing(first, slice.nextRevision(), limits.watchersPerStep());
+        group.removeIf(watch -> !watch.equals(first) && watch.beganCompacted());
         WatchIndex withPrevious = new WatchIndex();
         group.stream().filter(watch -> watch.request().withPrevious()).forEach(withPrevious::add);
         List<RevisionEvents> changes = slice.changes().stream()
                 .dropWhile(change -> change.revision() < first.nextRevision()).toList();
         FanOut fanOut = gather(changes, slice.nextRevision() - 1,
-                new PreviousValues(withPrevious, view, limits.previousBytesMax()),
+                new PreviousValues(withPrevious, view, compacted, limits.previousBytesMax()),
                 limits.history().bytesMax());
         group.removeIf(watch -> !watch.equals(first) && watch.nextRevision() > fanOut.revision());
         WatchIndex index = new WatchIndex();
@@ -391,7 +452,7 @@ public final class WatchHub implements CommitListener {
         if (watch.state() != State.ENDED) {
             leave(watch);
             watch.become(State.STALLED);
-            stalled.add(watch);
+            stalled.place(watch);
         }
     }
 

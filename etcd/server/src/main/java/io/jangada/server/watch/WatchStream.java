@@ -64,6 +64,7 @@ final class WatchStream {
     private final Ticket ticket;
     private final EventTurns turns;
     private final Map<Long, Watcher> watchers = new TreeMap<>();
+    private final ProgressRequests progress;
     /** The number of handled requests for which the client has not yet been allowed to send new ones. */
     private int handled;
     /** Whether progress notifications wait until the client reads. */
@@ -83,6 +84,8 @@ final class WatchStream {
         this.out = out;
         this.access = access;
         this.all = all;
+        this.progress = new ProgressRequests(hub, member.store()::revision, ticket,
+                watchers.values(), revision -> write(response(NO_WATCH, revision).build()));
         loop.execute(this::open);
         out.setOnReadyThreshold(EventTurns.READY_BYTES);
         out.setOnReadyHandler(() -> loop.execute(this::taken));
@@ -150,12 +153,13 @@ final class WatchStream {
             case PROGRESS_REQUEST -> {
                 // An open watcher proves that the client was authenticated, even if its token has expired since.
                 if (refusal.isEmpty() || !watchers.isEmpty()) {
-                    progress();
+                    progress.add();
                 }
             }
             case REQUESTUNION_NOT_SET -> {
             }
         }
+        progress.respond();
     }
 
     /* The error as Go's clients print it: etcd's clients search for that text. */
@@ -237,13 +241,6 @@ final class WatchStream {
         }
     }
 
-    /* Sent only when all watchers are up to date: the revision in the header must not be newer than events that are still to come. */
-    private void progress() {
-        if (watchers.values().stream().allMatch(Watcher::isSynced)) {
-            write(response(NO_WATCH, hub.revision()).build());
-        }
-    }
-
     /** Sends the current revision to each watcher that asked for progress and has received no event since the last time. */
     void notifyProgress() {
         isProgressDue = true;
@@ -269,11 +266,13 @@ final class WatchStream {
     /** Ends the watchers whose callers may no longer read their keys. */
     void lookAgain() {
         List.copyOf(watchers.values()).forEach(Watcher::checkPermission);
+        progress.respond();
     }
 
     private void close() {
         closed = true;
         all.remove(this);
+        progress.clear();
         List.copyOf(watchers.values()).forEach(Watcher::cancel);
     }
 
@@ -296,7 +295,7 @@ final class WatchStream {
         return WatchResponse.newBuilder().setHeader(member.header(revision)).setWatchId(id);
     }
 
-    private final class Watcher implements WatchListener {
+    private final class Watcher implements WatchListener, ProgressRequests.Position {
         private final long id;
         private final WatchCreateRequest request;
         private final Caller caller;
@@ -394,6 +393,16 @@ final class WatchStream {
             }
         }
 
+        @Override
+        public long completeRevision() {
+            return Objects.requireNonNull(watch).completeRevision();
+        }
+
+        @Override
+        public long reportedRevision() {
+            return nextRevision - 1;
+        }
+
         boolean isSynced() {
             Watch present = watch;
             return present != null && present.isSynced();
@@ -401,6 +410,7 @@ final class WatchStream {
 
         void notifyProgress() {
             if (request.getProgressNotify() && isSynced() && !sentEvents) {
+                nextRevision = hub.revision() + 1;
                 write(response(id, hub.revision()).build());
             }
             sentEvents = false;
@@ -409,6 +419,7 @@ final class WatchStream {
         void cancel() {
             if (watchers.remove(id, this)) {
                 ticket.hold(-heapBytes());
+                progress.forget(this);
             }
             Watch present = watch;
             if (present != null) {

@@ -157,6 +157,78 @@ class EventTurnsTest {
         assertThat(quiet.toldRevision).isEqualTo(store.revision());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 30})
+    void compactionSparesWatchersThatWaitForTurns(int streamCount) {
+        List<Peer> agents = IntStream.range(0, streamCount).mapToObj(i -> new Peer()).toList();
+        List<Watcher> all = IntStream.range(0, 30)
+                .mapToObj(i -> agents.get(i % streamCount).watch("a")).toList();
+        readAll();
+        for (int round = 0; round < 3; round++) {
+            put(LARGE_BYTES, "a");
+            put(1, "b");
+            compact(store.revision());
+            run();
+        }
+        readAll();
+        all.forEach(Watcher::assertComplete);
+    }
+
+    @Test
+    void progressRequestsWaitForTheEventsBeforeThem() {
+        Peer peer = peerThatLags();
+        peer.requestProgress();
+        peer.requestProgress();
+        run();
+        assertThat(peer.progress).isEmpty();
+        readAll();
+        assertThat(peer.progress).containsExactly(store.revision(), store.revision());
+    }
+
+    @Test
+    void watcherThatNeverCatchesUpGetsProgress() {
+        Peer peer = peerThatLags();
+        long requestedAt = store.revision();
+        peer.requestProgress();
+        for (int i = 0; i < 5; i++) {
+            run();
+            put(LARGE_BYTES, "a");
+            peer.read(LARGE_BYTES);
+        }
+        assertThat(hub.unsyncedCount()).isOne();
+        assertThat(peer.progress).containsExactly(requestedAt);
+    }
+
+    @Test
+    void canceledWatcherNoLongerDelaysProgress() {
+        Peer peer = peerThatLags();
+        peer.requestProgress();
+        peer.cancel(0);
+        run();
+        assertThat(peer.progress).containsExactly(store.revision());
+    }
+
+    @Test
+    void progressRequestsBeyondTheLimitShareAResponse() {
+        Peer peer = peerThatLags();
+        for (int i = 0; i < ProgressRequests.WAITING_MAX + 5; i++) {
+            peer.requestProgress();
+        }
+        run();
+        readAll();
+        assertThat(peer.progress).hasSize(ProgressRequests.WAITING_MAX);
+    }
+
+    private Peer peerThatLags() {
+        Peer peer = new Peer();
+        var ignored = peer.watch("a");
+        for (int i = 0; i < 3; i++) {
+            put(LARGE_BYTES, "a");
+            run();
+        }
+        return peer;
+    }
+
     @Test
     void watchersCountUntilTheyEnd() {
         Peer peer = new Peer();
@@ -219,8 +291,7 @@ class EventTurnsTest {
                 var ignored = peer.watch(prefix, 1 + random.nextLong(store.revision() + 3));
             }
             case 5 -> peer.cancel(random.nextInt(peer.watchers.size()));
-            case 6 -> peer.requests.onNext(WatchRequest.newBuilder()
-                    .setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+            case 6 -> peer.requestProgress();
             case 7 -> streams.all().forEach(WatchStream::notifyProgress);
             case 8 -> maybeCompact(store.revision() - 20);
             case 9, 10, 11, 12, 13 -> peer.read(random.nextInt(2 * LARGE_BYTES));
@@ -235,11 +306,16 @@ class EventTurnsTest {
     private void maybeCompact(long revision) {
         try (var view = store.view()) {
             if (revision > view.compactRevision() + 40) {
-                ApplyBatch batch = store.beginBatch();
-                batch.compact(revision);
-                batch.commit();
+                compact(revision);
             }
         }
+    }
+
+    private void compact(long revision) {
+        ApplyBatch batch = store.beginBatch();
+        batch.compact(revision);
+        batch.commit();
+        assertThat(store.compactStep(Integer.MAX_VALUE)).isFalse();
     }
 
     private void put(int valueBytes, String... keys) {
@@ -278,6 +354,7 @@ class EventTurnsTest {
                 virtual.loop(), client, access, streams, messages, ticket).requests();
         private final List<Watcher> watchers = new ArrayList<>();
         private final Queue<Unread> unread = new ArrayDeque<>();
+        private final List<Long> progress = new ArrayList<>();
         private long unreadBytes;
         private long partlyReadBytes;
 
@@ -302,6 +379,11 @@ class EventTurnsTest {
             return watchers.getLast();
         }
 
+        void requestProgress() {
+            requests.onNext(WatchRequest.newBuilder()
+                    .setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+        }
+
         void cancel(long id) {
             requests.onNext(WatchRequest.newBuilder()
                     .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)).build());
@@ -320,6 +402,7 @@ class EventTurnsTest {
             if (response.getWatchId() >= 0) {
                 watchers.get((int) response.getWatchId()).receive(response);
             } else {
+                progress.add(response.getHeader().getRevision());
                 watchers.stream().filter(watcher -> watcher.toldRevision > 0 && !watcher.hasEnded)
                         .forEach(watcher -> watcher.receive(response));
             }

@@ -122,7 +122,7 @@ public final class Changes
                 .onNext(WatchRequest.newBuilder().setCreateRequest(request).build());
     }
 
-    /** Lets {@link #received} pass the revisions without deletions. A member ignores the request while the watch is behind. */
+    /** Lets {@link #received} pass the revisions without deletions. A member may ignore the request while the watch is behind. */
     public synchronized void requestProgress() {
         if (call != null && isCreated && failure == null) {
             call.onNext(WatchRequest.newBuilder()
