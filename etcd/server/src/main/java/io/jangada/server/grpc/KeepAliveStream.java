@@ -68,9 +68,11 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     @Override
     public void onNext(LeaseKeepAliveRequest request) {
+        // Read before the renewal: by the time of its answer, the store may have applied a later revocation (etcd: leaseKeepAlive).
+        long revision = member.store().revision();
         Runnable ask = Context.current()
                 .wrap(() -> leader.ask(new LeaderQuestion.Renew(request.getID()),
-                        answer -> renewed(request.getID(), answer)));
+                        answer -> renewed(request.getID(), revision, answer)));
         member.loop().execute(() -> {
             waiting.add(ask);
             askLeader();
@@ -104,23 +106,23 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         });
     }
 
-    private void renewed(long id, LeaderAnswer answer) {
+    private void renewed(long id, long revision, LeaderAnswer answer) {
         switch (answer) {
-            case LeaderAnswer.Time(OptionalLong seconds) -> answer(id, seconds.orElse(0));
+            case LeaderAnswer.Time(OptionalLong seconds) -> answer(id, revision, seconds.orElse(0));
             case LeaderAnswer.Failed(EtcdError error) -> fail(error);
             case LeaderAnswer.Changed ignored -> fail(EtcdError.TIMEOUT);
             case LeaderAnswer.Again ignored -> fail(EtcdError.TIMEOUT);
         }
     }
 
-    private void answer(long id, long seconds) {
+    private void answer(long id, long revision, long seconds) {
         member.loop().execute(() -> {
             if (ended) {
                 return;
             }
             open--;
             out.onNext(LeaseKeepAliveResponse.newBuilder()
-                    .setHeader(member.header(member.store().revision())).setID(id).setTTL(seconds)
+                    .setHeader(member.header(revision)).setID(id).setTTL(seconds)
                     .build());
             if (!turns.isEmpty()) {
                 turns.remove().end();

@@ -3,6 +3,7 @@ package io.jangada.server.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.mvcc.ApplyBatch;
@@ -89,6 +90,21 @@ class KeepAliveStreamTest {
         assertThat(client.requested()).as("no further requests").isEqualTo(window + 1);
         client.readAgain();
         assertThat(loops.runUntil(() -> client.requested() == window + 11, LONG)).isTrue();
+    }
+
+    @Test
+    void confirmedRenewalNamesTheRevisionOfItsArrival() {
+        long atArrival = store.revision();
+        stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(LEASE).build());
+        ApplyBatch batch = store.beginBatch();
+        WriteTxn txn = batch.begin();
+        txn.put(ByteString.copyFromUtf8("later"), ByteString.EMPTY, 0);
+        txn.commit();
+        batch.commit();
+
+        assertThat(loops.runUntil(() -> !client.told().isEmpty(), LONG)).isTrue();
+        assertThat(client.told().getFirst().getHeader().getRevision()).isEqualTo(atArrival)
+                .isLessThan(store.revision());
     }
 
     @Test
