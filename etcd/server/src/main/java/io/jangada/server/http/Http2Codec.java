@@ -43,6 +43,16 @@ final class Http2Codec extends Http2ConnectionHandler {
         super.onError(context, isOutbound, cause);
     }
 
+    /* Frames may cross the reset of their stream (RFC 9113, 5.1). Netty would answer each with another reset, which names an error. */
+    @Override
+    protected void onStreamError(ChannelHandlerContext context, boolean isOutbound, Throwable cause,
+            Http2Exception.StreamException error) {
+        if (error.error() != Http2Error.STREAM_CLOSED
+                || connection().stream(error.streamId()) != null) {
+            super.onStreamError(context, isOutbound, cause, error);
+        }
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) != null) {

@@ -137,8 +137,8 @@ class Http2ServerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"identity, 00000186a1, 8 gRPC message exceeds maximum size 100000: 100001",
-        "identity, 00ffffffff, 8 gRPC message exceeds",
+    @CsvSource({"identity, 00000186a1, 8 grpc: received message larger than max (100001 vs. 100000)",
+        "identity, 00ffffffff, 8 grpc: received message larger than max",
         "identity, 000000, 13 the stream ends inside",
         "identity, 00000000020a, 13 the stream ends inside", "identity, 0100000000, 13 the flag 1",
         "gzip, 0200000000, 13 the flag 2", "gzip, 010000000100, 13 the compressed message",
@@ -160,7 +160,7 @@ class Http2ServerTest {
         begin(1, headers(RANGE).set("grpc-encoding", "gzip"));
         send(1, zipped.setInt(1, zipped.readableBytes() - 5), true);
         assertThat(frames)
-                .containsExactly("end 8 Decompressed gRPC message exceeds maximum size 100000");
+                .containsExactly("end 8 grpc: received message after decompression larger than max 100000");
     }
 
     @ParameterizedTest
@@ -170,9 +170,24 @@ class Http2ServerTest {
         ":path, x, 12 the path", "grpc-timeout, 0n, 4 context deadline"})
     void badHeaderReachesNoService(String name, String value, String status) {
         begin(1, headers(RANGE).set(name, value));
-        send(1, message(1), true);
-        assertThat(frames).singleElement().asString().startsWith("end " + status);
+        assertThat(frames).hasSize(2).endsWith("reset 0").first().asString()
+                .startsWith("end " + status);
         assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void earlyTrailersCloseTheStreamAndFramesThatCrossThemAreIgnored() {
+        answering(WATCH).call.close(Status.UNAVAILABLE, new Metadata());
+        exchange();
+        assertThat(frames).containsExactly("end 14 null", "reset 0");
+        assertThat(events).endsWith("complete");
+
+        var ignored = codec.encoder().frameWriter().writeData(context, 1, message(1), 0, false,
+                context.newPromise());
+        client.flush();
+        carry(client, server);
+        assertThat(server.outboundMessages()).isEmpty();
+        assertThat(server.isOpen()).isTrue();
     }
 
     @Test
@@ -247,7 +262,7 @@ class Http2ServerTest {
 
     @ParameterizedTest
     @CsvSource({"KV/Range, true, end 2 etcdserver: too many requests",
-        "KV/Txn, false, end 2 etcdserver: too many requests",
+        "KV/Txn, false, end 2 etcdserver: too many requests; reset 0",
         "KV/Txn, true, end 14 etcdserver: request timed out", "Watch/Watch, false, reset 2"})
     void callLooksRefusedOnlyIfItHasCertainlyChangedNothing(String method, boolean hasArrived,
             String end) {
@@ -259,7 +274,7 @@ class Http2ServerTest {
         served.call.close(Status.OK, new Metadata());
         exchange();
 
-        assertThat(frames).containsExactly(end);
+        assertThat(String.join("; ", frames)).isEqualTo(end);
         assertThat(server.isOpen()).isTrue();
     }
 
@@ -490,6 +505,7 @@ class Http2ServerTest {
     @Test
     void answeredCallLeavesNoTimer() {
         begin(1, headers(RANGE).set("grpc-timeout", "1S"));
+        send(1, message(0), true);
         calls.getFirst().call.close(Status.OK, new Metadata());
         exchange();
         pass(MINUTE);

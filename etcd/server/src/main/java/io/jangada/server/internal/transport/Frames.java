@@ -82,9 +82,22 @@ final class Frames {
 
     /** {@code written} runs before Netty closes the stream. */
     void end(Http2Stream stream, Http2Headers trailers, ChannelFutureListener written) {
+        ChannelPromise promise = context.newPromise().addListener(written);
+        stopRequestsAfter(promise, stream);
         var ignored = codec.encoder().writeHeaders(context, stream.id(), trailers, 0, true,
-                context.newPromise().addListener(written));
+                promise);
         flushSoon();
+    }
+
+    /* A client that still sends would keep its stream open (RFC 9113, 8.1). The reset is a later task, because Netty is still writing. */
+    private void stopRequestsAfter(ChannelPromise trailers, Http2Stream stream) {
+        if (stream.state().remoteSideOpen()) {
+            trailers.addListener(done -> loop().execute(() -> {
+                if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+                    reset(stream, Http2Error.NO_ERROR);
+                }
+            }));
+        }
     }
 
     /** Whether flow control lets {@code stream} send data now. */
@@ -102,6 +115,7 @@ final class Frames {
                 codec.onError(context, true, done.cause());
             }
         });
+        stopRequestsAfter(promise, stream);
         codec.encoder().flowController().addFlowControlled(stream,
                 new ShortAnswer(codec, stream, message, promise));
         flushSoon();

@@ -85,7 +85,8 @@ final class Messages {
             if (in.read() >= 0) {
                 throw Status.RESOURCE_EXHAUSTED
                         .withDescription(
-                                "Decompressed gRPC message exceeds maximum size " + bytesMax)
+                                "grpc: received message after decompression larger than max "
+                                        + bytesMax)
                         .asException();
             }
             return Unpooled.wrappedBuffer(plain);

@@ -124,8 +124,8 @@ final class RequestBytes {
         long length = nextLength();
         if (length > messageBytesMax) {
             throw Status.RESOURCE_EXHAUSTED
-                    .withDescription(
-                            "gRPC message exceeds maximum size " + messageBytesMax + ": " + length)
+                    .withDescription("grpc: received message larger than max (" + length + " vs. "
+                            + messageBytesMax + ")")
                     .asException();
         }
         return (int) length;
