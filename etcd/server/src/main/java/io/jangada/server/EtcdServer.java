@@ -125,11 +125,17 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Stops the member. If it is the leader, it first transfers the leadership. It answers open requests, and closes its files. It waits only
-     * briefly for peers, but a slow disk can delay it without limit (docs/server/running.md, "Stopping a member"). Idempotent.
+     * Stops the member. It first waits up to 5 s for open requests, but not for watches, locks and other calls that may last for ever. It
+     * then transfers any leadership, and closes its files. It waits only briefly for peers, but a slow disk can delay it without limit
+     * (docs/server/running.md, "Stopping a member"). Idempotent.
      */
     @Override
     public void close() {
         running.close();
+    }
+
+    /** Like {@link #close}, but open requests fail at once. Their clients cannot tell whether a write has taken effect. */
+    public void closeNow() {
+        running.closeNow();
     }
 }

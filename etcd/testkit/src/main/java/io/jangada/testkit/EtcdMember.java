@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,10 +89,14 @@ public final class EtcdMember {
      * nothing if it does not run.
      */
     public synchronized void stop() {
+        stop(EtcdServer::close);
+    }
+
+    private synchronized void stop(Consumer<EtcdServer> closing) {
         EtcdServer running = server;
         server = null;
         if (running != null) {
-            running.close();
+            closing.accept(running);
         }
     }
 
@@ -100,7 +105,7 @@ public final class EtcdMember {
      * members notice the failure by their timeouts. All acknowledged data is on its disk.
      */
     public void kill() {
-        links.silence(id, this::stop);
+        links.silence(id, () -> stop(EtcdServer::closeNow));
     }
 
     /** If this member leads, lets the leases expire earlier by {@code span}. */
@@ -150,7 +155,7 @@ public final class EtcdMember {
         if (channel != null) {
             channel.shutdownNow();
         }
-        stop();
+        stop(EtcdServer::closeNow);
     }
 
     @Override

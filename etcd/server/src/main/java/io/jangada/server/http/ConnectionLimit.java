@@ -1,13 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2Error;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +18,8 @@ public final class ConnectionLimit {
     private final int max;
     private final Consumer<Channel> admitted;
     private final Set<Channel> open = ConcurrentHashMap.newKeySet();
-    private volatile boolean leaving;
+    private final AtomicBoolean leaving = new AtomicBoolean();
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
     /** A limit of {@code max} connections. */
     public ConnectionLimit(int max) {
@@ -35,7 +35,7 @@ public final class ConnectionLimit {
     /** Counts {@code connection} until it is closed. If there are too many, closes it at once and returns false. */
     boolean admit(Channel connection) {
         open.add(connection);
-        if (leaving || open.size() > max) {
+        if (leaving.get() || open.size() > max) {
             open.remove(connection);
             LOGGER.debug("connection refused: {} connections are open from={}", max,
                     connection.remoteAddress());
@@ -47,20 +47,19 @@ public final class ConnectionLimit {
         return true;
     }
 
-    /** Accepts no new connections. Asks HTTP/2 clients to send new calls elsewhere. */
+    /** Accepts no new connections. Asks clients to send new calls elsewhere. Idempotent. */
     public void leave() {
-        leaving = true;
-        open.forEach(connection -> connection.eventLoop().execute(() -> goAway(connection)));
+        if (!leaving.getAndSet(true)) {
+            var ignored = CompletableFuture
+                    .allOf(open.stream().map(ConnectionDrain::begin)
+                            .toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> drained.complete(null));
+        }
     }
 
-    private static void goAway(Channel connection) {
-        ChannelHandlerContext context = connection.pipeline()
-                .context(Http2ConnectionHandler.class);
-        if (context != null && context.handler() instanceof Http2ConnectionHandler http2) {
-            var ignored = http2.goAway(context, Integer.MAX_VALUE, Http2Error.NO_ERROR.code(),
-                    Unpooled.EMPTY_BUFFER, context.newPromise());
-            context.flush();
-        }
+    /** Completes after {@link #leave}, when only calls that may last for ever are open, such as watches. */
+    public CompletableFuture<Void> drained() {
+        return drained.copy();
     }
 
     /**

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.server.internal.transport.CallHeaders;
 import io.jangada.server.internal.transport.LocalCall;
+import io.jangada.server.internal.transport.OpenCalls;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
@@ -95,6 +96,9 @@ final class Gateway implements HttpEndpoint {
 
     private LocalCall<?, ?> start(HttpExchange exchange, GatewayRoute route,
             LocalCall.Origin origin) {
+        if (exchange.isWebSocket() || !OpenCalls.isAwaited(route.method())) {
+            exchange.exemptFromDrain();
+        }
         LocalCall<?, ?> call = services.call(route.method(), origin);
         exchange.onClose(call::cancel);
         exchange.onRefusal(call::refused);

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.transport.ClientChannel;
+import io.jangada.server.internal.transport.OpenCalls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -67,6 +68,8 @@ final class HttpExchange {
     private boolean hasBegun;
     private boolean over;
     private boolean isClosed;
+    private boolean isAwaited = true;
+    private boolean keepsAlive;
 
     /** Opens the exchange for the headers of {@code request}. {@code output} must {@link #close} it. */
     HttpExchange(HttpPipeline http, HttpOutput output, HttpRequest request) {
@@ -91,6 +94,7 @@ final class HttpExchange {
         this.ticket = ClientChannel.openCall(context().channel(), metadata, this::refused);
         this.body = new RequestText(ticket, this::later, http.bodyBytesMax(), this::gotTurn);
         ticket.hold(bytesOf(request));
+        OpenCalls.of(context().channel()).add();
     }
 
     /** An estimate of the memory of {@code head}. */
@@ -369,12 +373,14 @@ final class HttpExchange {
 
     private void describe(HttpResponse response, String type) {
         response.headers().set(added).set(HttpHeaderNames.CONTENT_TYPE, type);
-        HttpUtil.setKeepAlive(response, keepsAlive());
+        keepsAlive = hasArrived && HttpUtil.isKeepAlive(request) && !isOld(request)
+                && !ConnectionDrain.hasBegun(context().channel());
+        HttpUtil.setKeepAlive(response, keepsAlive);
     }
 
-    /** Whether an HTTP/1.1 connection stays open after the answer. */
+    /** Whether the answer's headers have said that an HTTP/1.1 connection stays open. */
     boolean keepsAlive() {
-        return hasArrived && HttpUtil.isKeepAlive(request) && !isOld(request);
+        return keepsAlive;
     }
 
     private void finish(LastHttpContent last) {
@@ -388,6 +394,14 @@ final class HttpExchange {
     void letGo() {
         over = true;
         body.drop();
+    }
+
+    /** From now on, a clean stop does not wait for this exchange. */
+    void exemptFromDrain() {
+        if (isAwaited) {
+            isAwaited = false;
+            OpenCalls.of(context().channel()).remove();
+        }
     }
 
     /** Drops the rest of the answer. The client sees that it is incomplete. */
@@ -404,6 +418,7 @@ final class HttpExchange {
             isClosed = true;
             ticket.close();
             letGo();
+            exemptFromDrain();
             onClose.run();
         }
     }

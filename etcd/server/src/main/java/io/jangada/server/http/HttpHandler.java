@@ -23,6 +23,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     private long undecodedBytes;
     /** The codec's line buffer never shrinks, so the longest headers count until the connection closes. */
     private long undecodedBytesMax;
+    private long idleSinceNanos = System.nanoTime();
 
     /** The handler for the connection of {@code bytes}. */
     HttpHandler(HttpPipeline http, HttpBytes bytes) {
@@ -72,6 +74,13 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
             hold(bytesOf(message));
         }
         adjustReading();
+    }
+
+    /** How long the connection has been waiting for its next request; empty during a request. */
+    OptionalLong idleNanos() {
+        return current == null
+                ? OptionalLong.of(System.nanoTime() - idleSinceNanos)
+                : OptionalLong.empty();
     }
 
     private boolean takesMessages() {
@@ -178,6 +187,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
             var ignored = context().close();
         } else {
             current = null;
+            idleSinceNanos = System.nanoTime();
             if (!context().channel().config().isAutoRead()) {
                 exchange.later(this::resume); // Otherwise a hundred requests that arrive at once would nest a hundred calls.
             }

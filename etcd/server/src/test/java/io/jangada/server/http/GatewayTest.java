@@ -144,6 +144,43 @@ class GatewayTest {
     }
 
     @Test
+    void drainWaitsForARequestAndItsResponseClosesTheConnection() {
+        client.say("POST /v3/kv/put HTTP/1.1\r\nContent-Length: 2\r\n\r\n{");
+        var drained = ConnectionDrain.begin(client.channel);
+        client.pass(Duration.ofSeconds(1));
+        client.say("}");
+        assertThat(drained).isNotDone();
+
+        keys.answerPut();
+
+        assertThat(client.heard()).containsIgnoringCase("connection: close").endsWith("{}");
+        assertThat(drained).isDone();
+    }
+
+    @Test
+    void drainClosesAnIdleConnection() {
+        var drained = ConnectionDrain.begin(client.channel);
+        client.run();
+        client.pass(Duration.ofMillis(400));
+        assertThat(drained).isDone();
+        assertThat(client.channel.isOpen()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void drainDoesNotWaitForAWatch(boolean isWebSocket) {
+        if (isWebSocket) {
+            webSocket("watch", "");
+        } else {
+            post("watch", "{}");
+        }
+        var drained = ConnectionDrain.begin(client.channel);
+        client.run();
+        assertThat(drained).isDone();
+        assertThat(client.channel.isOpen()).isTrue();
+    }
+
+    @Test
     void smallRequestsAndProbesDoNotWait() {
         Stream.of(Lane.LARGE_REQUESTS, Lane.SMALL_RESPONSES, Lane.LARGE_RESPONSES)
                 .forEach(this::fill);

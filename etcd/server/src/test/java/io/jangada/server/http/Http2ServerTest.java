@@ -466,6 +466,7 @@ class Http2ServerTest {
     @Test
     void shortAnswerIsOneWrite() {
         var call = answering(RANGE).call;
+        send(1, message(0), true);
         call.sendMessage(value(1));
         call.close(Status.OK, new Metadata());
         server.runPendingTasks();
@@ -510,6 +511,50 @@ class Http2ServerTest {
         exchange();
         pass(MINUTE);
         assertThat(frames).containsExactly("end 0 null");
+    }
+
+    @Test
+    void drainWaitsForACallThatCrossesItsGoAway() {
+        var ignored = codec.encoder().writeHeaders(context, 1,
+                headers("/etcdserverpb.KV/Put"), 0, false, context.newPromise());
+        var drained = ConnectionDrain.begin(server);
+        server.runPendingTasks();
+        send(1, message(1), true);
+        pass(Duration.ofSeconds(1));
+        assertThat(codec.connection().local().lastStreamKnownByPeer()).isOne();
+        assertThat(drained).isNotDone();
+
+        calls.getFirst().call.close(Status.OK, new Metadata());
+        server.runPendingTasks();
+        assertThat(drained).as("before the client has read the response").isNotDone();
+        exchange();
+
+        assertThat(frames).containsExactly("go away ", "ping", "go away ", "end 0 null", "ping");
+        assertThat(drained).isDone();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {WATCH, "/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign"})
+    void drainDoesNotWaitForACallThatMayLastForEver(String path) {
+        begin(1, headers(path));
+        var drained = ConnectionDrain.begin(server);
+        exchange();
+        assertThat(drained).isDone();
+    }
+
+    @Test
+    void drainWaitsOnlyBrieflyForASilentClientAndServesNoLaterCall() {
+        var drained = ConnectionDrain.begin(server);
+        server.runPendingTasks();
+        assertThat(drained).isNotDone();
+        server.advanceTimeBy(400, TimeUnit.MILLISECONDS);
+        server.runPendingTasks();
+        assertThat(drained).isDone();
+
+        begin(1, headers(RANGE));
+
+        assertThat(calls).isEmpty();
+        assertThat(codec.connection().local().lastStreamKnownByPeer()).isZero();
     }
 
     private void announce(Http2Settings settings) {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.StartException;
 import io.jangada.server.internal.Loggers;
@@ -110,12 +111,17 @@ final class Ending {
 
     /**
      * The member was asked to stop. Its loops may still run tasks whose parts are already closed. Such failures are ignored from now on.
+     *
+     * @return whether the member was running until now
      */
-    void closing() {
-        if (begins(State.STOPPED)) {
+    @CanIgnoreReturnValue
+    boolean closing() {
+        boolean wasRunning = begins(State.STOPPED);
+        if (wasRunning) {
             ready.completeExceptionally(
                     new StartException("the member was stopped before it served clients"));
         }
+        return wasRunning;
     }
 
     /** Everything is released. */

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * and a start that fails halfway all close it in the same order. {@code EtcdServer} describes what callers may expect. Thread-safe.
  */
 public final class RunningServer implements AutoCloseable {
+    /** How long a member that was asked to stop waits for open requests. Docker kills a process 10 s after SIGTERM. */
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(5);
     /** How long a member that was asked to stop waits for its files. */
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
     /** The same for a member that stops by itself: nobody waits for it, but its owner will start it again. */
@@ -148,6 +150,15 @@ public final class RunningServer implements AutoCloseable {
 
     @Override
     public void close() {
+        ClientPorts ports = clientPorts;
+        if (ending.closing() && ports != null) {
+            ports.drain(DRAIN_MAX);
+        }
+        closeNow();
+    }
+
+    /** Stops the member without waiting for open requests. */
+    public void closeNow() {
         ending.closing();
         release(CLOSE_MAX);
         ending.closed();

@@ -18,8 +18,12 @@ import io.jangada.server.internal.transport.ClientChannels;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -166,6 +170,26 @@ public final class ClientPorts implements AutoCloseable {
     /** Accepts no new clients. Connected clients are asked to reconnect elsewhere, with the next answer. */
     public void leave() {
         connections.leave();
+    }
+
+    /**
+     * Closes the ports for clients, and waits up to {@code max} for the calls that end by themselves. A client that finds a port closed knows
+     * that it has sent nothing, and may try another member.
+     */
+    public void drain(Duration max) {
+        servers.forEach(HttpListener::close);
+        listeners.stream().limit(config.http().listenClientHttpUrls().size())
+                .forEach(HttpListener::close);
+        leave();
+        try {
+            if (registry.isOpen()) {
+                connections.drained().get(max.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        } catch (TimeoutException | ExecutionException unfinished) {
+            LOGGER.warn("the member stops with open requests waited={}ms", max.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

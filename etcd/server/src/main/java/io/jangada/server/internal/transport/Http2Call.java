@@ -37,6 +37,7 @@ final class Http2Call<A, B> extends ServedCall<A, B> {
     private final Http2Stream stream;
     private final RequestFlow<A> requests;
     private final boolean acceptsGzip;
+    private final boolean isAwaited;
     /** The bytes of a streamed answer that the socket has not taken yet. */
     private final AtomicLong waitingBytes = new AtomicLong();
     /** Written while the call starts. */
@@ -68,6 +69,10 @@ final class Http2Call<A, B> extends ServedCall<A, B> {
                 new RequestBytes(connection.messageBytesMax(), request.isGzip()));
         this.acceptsGzip = request.acceptsGzip();
         this.isGzip = request.isGzip(); // grpc-go answers with the compression of the request.
+        this.isAwaited = OpenCalls.isAwaited(method.getMethodDescriptor());
+        if (isAwaited) {
+            OpenCalls.of(frames.channel()).add();
+        }
     }
 
     /** Takes the data of a frame. */
@@ -264,6 +269,9 @@ final class Http2Call<A, B> extends ServedCall<A, B> {
     void release() {
         requests.release();
         ticket().close();
+        if (isAwaited) {
+            OpenCalls.of(frames.channel()).remove();
+        }
     }
 
     @Override

@@ -1,0 +1,59 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.transport;
+
+import io.grpc.MethodDescriptor;
+import io.netty.channel.Channel;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the calls of one connection for which a clean stop waits. Belongs to the connection's loop. */
+public final class OpenCalls {
+    private static final AttributeKey<OpenCalls> KEY = AttributeKey.valueOf(OpenCalls.class, "own");
+    private static final Set<String> WAITING_FOR_OTHERS = Set.of("v3lockpb.Lock/Lock",
+            "v3electionpb.Election/Campaign");
+    private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
+
+    private int count;
+    private @Nullable Runnable onNone;
+
+    private OpenCalls() {}
+
+    /** The calls of {@code connection}. */
+    public static OpenCalls of(Channel connection) {
+        Attribute<OpenCalls> calls = connection.attr(KEY);
+        if (calls.get() == null) {
+            calls.set(new OpenCalls());
+        }
+        return calls.get();
+    }
+
+    /** Whether a stop waits for a call of {@code method}. The other calls may last for ever, and their clients can retry them elsewhere. */
+    public static boolean isAwaited(MethodDescriptor<?, ?> method) {
+        return method.getType() == MethodDescriptor.MethodType.UNARY
+                ? !WAITING_FOR_OTHERS.contains(method.getFullMethodName())
+                : method.getFullMethodName().equals(RANGE_STREAM);
+    }
+
+    /** Counts a call until {@link #remove}. */
+    public void add() {
+        count++;
+    }
+
+    /** Stops counting a call. */
+    public void remove() {
+        count--;
+        if (onNone != null) {
+            whenNone(onNone);
+        }
+    }
+
+    /** Runs {@code action} once, as soon as no call is open. It replaces an action that still waits. */
+    public void whenNone(Runnable action) {
+        onNone = count == 0 ? null : action;
+        if (count == 0) {
+            action.run();
+        }
+    }
+}
