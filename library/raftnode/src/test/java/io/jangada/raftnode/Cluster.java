@@ -42,12 +42,14 @@ final class Cluster {
     Consumer<Message> overhears = message -> {};
     /** Which parcels are lost. */
     Predicate<Courier.Parcel> loses = parcel -> false;
+    /** Carries the other parcels. */
+    Courier courier = Courier.PROMPT;
     final LoopbackHub hub = new LoopbackHub((parcel, deliver, lose) -> {
         parcel.message().ifPresent(message -> overhears.accept(message));
         if (loses.test(parcel)) {
             lose.run();
         } else {
-            Courier.PROMPT.carry(parcel, deliver, lose);
+            courier.carry(parcel, deliver, lose);
         }
     });
     final Map<Long, MemoryDisk> disks = new TreeMap<>();

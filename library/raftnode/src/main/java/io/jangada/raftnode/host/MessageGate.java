@@ -40,6 +40,7 @@ public record MessageGate(RunningNode<?> node) {
         }
         if (message instanceof Message.Propose proposed
                 && node.group.leads()) {
+            node.leadership.handOver().proposalArrived();
             Optional<DropReason> refusal = node.group.status().refusal();
             if (refusal.isPresent()) {
                 return node.proposals.forwarded().refuseCommands(proposed, refusal.get())

@@ -5,6 +5,7 @@ import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HandOver {
     private static final Logger LOGGER = System.getLogger(HandOver.class.getName());
+    private static final long FORWARDING_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Group group;
     private final Consumer<GroupEffect> effects;
@@ -22,11 +24,25 @@ public final class HandOver {
     private @Nullable CompletableFuture<Void> open;
     private long target;
     private long deadlineTick;
+    /** Until then, the followers count as forwarding proposals. The network's threads write it; any thread reads it. */
+    private volatile long forwardingEndNanos;
 
     HandOver(Group group, Consumer<GroupEffect> effects, NextLeader next) {
         this.group = group;
         this.effects = effects;
         this.next = next;
+        forwardingEndNanos = group.nanos();
+    }
+
+    /** Records that a follower has forwarded a proposal to this member. Any thread. */
+    public void proposalArrived() {
+        forwardingEndNanos = group.nanos() + FORWARDING_NANOS;
+    }
+
+    /** Whether this member has a successor, but proposals are likely to come from followers that have not heard of it. Any thread. */
+    public boolean expectsProposals() {
+        return !group.isStopped() && !group.leads() && group.status().leader() != 0
+                && forwardingEndNanos - group.nanos() > 0;
     }
 
     /** Begins a hand-over, unless one is in progress. At its end, {@code result} is false if this member leads and no other member could. */
