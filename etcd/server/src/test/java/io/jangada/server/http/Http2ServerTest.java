@@ -137,7 +137,8 @@ class Http2ServerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"identity, 00000186a1, 8 grpc: received message larger than max (100001 vs. 100000)",
+    @CsvSource({
+        "identity, 00000186a1, 8 grpc: received message larger than max (100001 vs. 100000)",
         "identity, 00ffffffff, 8 grpc: received message larger than max",
         "identity, 000000, 13 the stream ends inside",
         "identity, 00000000020a, 13 the stream ends inside", "identity, 0100000000, 13 the flag 1",
@@ -160,7 +161,8 @@ class Http2ServerTest {
         begin(1, headers(RANGE).set("grpc-encoding", "gzip"));
         send(1, zipped.setInt(1, zipped.readableBytes() - 5), true);
         assertThat(frames)
-                .containsExactly("end 8 grpc: received message after decompression larger than max 100000");
+                .containsExactly(
+                        "end 8 grpc: received message after decompression larger than max 100000");
     }
 
     @ParameterizedTest
