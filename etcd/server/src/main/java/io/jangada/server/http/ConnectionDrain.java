@@ -12,7 +12,6 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.util.AttributeKey;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Sends the client of one connection elsewhere, and lets its {@link OpenCalls} finish. Belongs to the connection's loop.
@@ -29,7 +28,7 @@ import java.util.function.Consumer;
  * request.
  */
 final class ConnectionDrain {
-    /** How long the member waits for a client to react. A round trip around the world takes less. */
+    /** How long the member waits for an idle client to react. A round trip around the world takes less. */
     private static final long ROUND_TRIP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
     private static final AttributeKey<Boolean> BEGUN = AttributeKey.valueOf(ConnectionDrain.class,
             "begun");
@@ -78,11 +77,13 @@ final class ConnectionDrain {
             afterCalls(this::endHttp1);
             return;
         }
+        OpenCalls calls = OpenCalls.of(channel);
+        calls.mark();
         goAway(http2, Integer.MAX_VALUE);
-        ping(http2, hasAnswered -> {
+        ping(http2, () -> {
             goAway(http2, http2.connection().remote().lastStreamCreated());
-            afterCalls(hasAnswered
-                    ? () -> ping(http2, ignored -> drained.complete(null))
+            afterCalls(calls.hasHadAny()
+                    ? () -> ping(http2, () -> drained.complete(null))
                     : () -> drained.complete(null));
         });
     }
@@ -102,21 +103,25 @@ final class ConnectionDrain {
         channel.flush();
     }
 
-    /** Tells {@code next} whether the client has answered a ping in time. */
-    private void ping(Http2ConnectionHandler http2, Consumer<Boolean> next) {
+    /** Runs {@code next} when the client has answered a ping. Only an idle client has a timeout: a busy one may still be reading responses. */
+    private void ping(Http2ConnectionHandler http2, Runnable next) {
         long number = ++pingCount;
-        CompletableFuture<Boolean> answered = new CompletableFuture<>();
-        var unusedEnd = answered.thenAccept(inTime -> after(0, () -> next.accept(inTime)));
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        var unusedEnd = answered.thenRun(() -> after(0, next));
         http2.decoder()
                 .frameListener(new Http2FrameListenerDecorator(http2.decoder().frameListener()) {
                     @Override
                     public void onPingAckRead(ChannelHandlerContext context, long data) {
                         if (data == number) {
-                            answered.complete(true);
+                            answered.complete(null);
                         }
                     }
                 });
-        after(ROUND_TRIP_NANOS_MAX, () -> answered.complete(false));
+        after(ROUND_TRIP_NANOS_MAX, () -> {
+            if (!OpenCalls.of(channel).hasHadAny()) {
+                answered.complete(null);
+            }
+        });
         var ignored = http2.encoder().writePing(channel.pipeline().context(http2), false, number,
                 channel.newPromise());
         channel.flush();

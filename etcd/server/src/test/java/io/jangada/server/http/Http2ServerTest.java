@@ -528,6 +528,8 @@ class Http2ServerTest {
 
         calls.getFirst().call.close(Status.OK, new Metadata());
         server.runPendingTasks();
+        server.advanceTimeBy(1, TimeUnit.SECONDS);
+        server.runPendingTasks();
         assertThat(drained).as("before the client has read the response").isNotDone();
         exchange();
 

@@ -16,6 +16,7 @@ public final class OpenCalls {
     private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
 
     private int count;
+    private boolean hasHadAny;
     private @Nullable Runnable onNone;
 
     private OpenCalls() {}
@@ -39,6 +40,7 @@ public final class OpenCalls {
     /** Counts a call until {@link #remove}. */
     public void add() {
         count++;
+        hasHadAny = true;
     }
 
     /** Stops counting a call. */
@@ -47,6 +49,16 @@ public final class OpenCalls {
         if (onNone != null) {
             whenNone(onNone);
         }
+    }
+
+    /** Forgets the calls that have ended. */
+    public void mark() {
+        hasHadAny = count > 0;
+    }
+
+    /** Whether a call has been open at any time since {@link #mark}. */
+    public boolean hasHadAny() {
+        return hasHadAny;
     }
 
     /** Runs {@code action} once, as soon as no call is open. It replaces an action that still waits. */
