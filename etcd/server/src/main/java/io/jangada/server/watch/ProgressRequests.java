@@ -6,6 +6,8 @@ import io.jangada.server.internal.scheduler.Ticket;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client resumes all watchers of the stream after the revision in a response. So that revision is neither ahead of an event that is
  * still to come, nor behind one that was sent. It is also at least the store's revision at the time of the request.
+ *
+ * <p>Busy watchers might never be at the same revision. So later events wait behind the response, as they do in etcd's queue. They do not
+ * wait for a watcher that still reads the history from before its creation.
  *
  * <p>etcd ignores a request while a watcher lags (etcd: progressIfSync). Here the request waits, because the member itself delays current
  * watchers. As in etcd, a stream gets no response while one of its watchers starts in the future.
@@ -31,6 +36,12 @@ final class ProgressRequests {
 
         /** The revision after which the client would resume it. */
         long reportedRevision();
+
+        /** Whether it lacks revisions from before its creation. */
+        boolean isInThePast();
+
+        /** Continues after {@link ProgressRequests#hold}. */
+        void resume();
     }
 
     private final WatchHub hub;
@@ -44,6 +55,8 @@ final class ProgressRequests {
     private @Nullable Position slowest;
     private long awaitedRevision;
     private boolean awaitsStep;
+    private boolean holdsEvents;
+    private final Set<Position> held = new LinkedHashSet<>();
 
     /** {@code watchers} is a live view of the stream's watchers; {@code sender} sends a response with the given revision. */
     ProgressRequests(WatchHub hub, LongSupplier storeRevision, Ticket ticket,
@@ -64,8 +77,19 @@ final class ProgressRequests {
         waiting.add(storeRevision.getAsLong());
     }
 
+    /** The last revision whose events may precede the next response. */
+    long revisionMax() {
+        return holdsEvents ? awaitedRevision : Long.MAX_VALUE;
+    }
+
+    /** Resumes {@code watcher} when {@link #revisionMax} changes. */
+    void hold(Position watcher) {
+        held.add(watcher);
+    }
+
     /** Stops waiting for a watcher that has ended. */
     void forget(Position watcher) {
+        held.remove(watcher);
         if (watcher.equals(slowest) || watcher.reportedRevision() >= awaitedRevision) {
             slowest = null;
         }
@@ -90,7 +114,10 @@ final class ProgressRequests {
         long present = storeRevision.getAsLong();
         long complete = present;
         long reported = 0;
+        long revisionMaxBefore = revisionMax();
+        holdsEvents = watchers.size() > 1;
         for (Position watcher : watchers) {
+            holdsEvents &= !watcher.isInThePast();
             reported = Math.max(reported, watcher.reportedRevision());
             if (watcher.completeRevision() <= complete) {
                 complete = watcher.completeRevision();
@@ -100,6 +127,9 @@ final class ProgressRequests {
         while (!waiting.isEmpty() && reported <= present) {
             awaitedRevision = Math.max(reported, waiting.element());
             if (complete < awaitedRevision) {
+                if (revisionMax() != revisionMaxBefore) {
+                    resumeHeld();
+                }
                 return;
             }
             waiting.remove();
@@ -115,5 +145,12 @@ final class ProgressRequests {
             waiting.clear();
         }
         slowest = null;
+        holdsEvents = false;
+        resumeHeld();
+    }
+
+    private void resumeHeld() {
+        held.forEach(Position::resume);
+        held.clear();
     }
 }

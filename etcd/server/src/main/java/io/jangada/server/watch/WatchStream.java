@@ -299,6 +299,7 @@ final class WatchStream {
         private final long id;
         private final WatchCreateRequest request;
         private final Caller caller;
+        private final long createdRevision = member.store().revision();
         private @Nullable Watch watch;
         private @Nullable AuthState decidedBy;
         private boolean sentEvents;
@@ -341,6 +342,21 @@ final class WatchStream {
             if (closed || !checkPermission()) {
                 return events.size();
             }
+            long revisionMax = progress.revisionMax();
+            if (batch.revision() <= revisionMax) {
+                return sendInTurns(batch);
+            }
+            List<io.jangada.mvcc.Event> due = events.stream()
+                    .takeWhile(event -> event.revision() <= revisionMax).toList();
+            int count = due.isEmpty() ? 0 : sendInTurns(new WatchBatch(due, revisionMax));
+            if (count == due.size() && count < events.size()) {
+                progress.hold(this);
+            }
+            return count;
+        }
+
+        private int sendInTurns(WatchBatch batch) {
+            List<io.jangada.mvcc.Event> events = batch.events();
             return turns.send(Objects.requireNonNull(watch), events, count -> offer(
                     count == events.size()
                             ? batch
@@ -401,6 +417,16 @@ final class WatchStream {
         @Override
         public long reportedRevision() {
             return nextRevision - 1;
+        }
+
+        @Override
+        public boolean isInThePast() {
+            return completeRevision() < createdRevision;
+        }
+
+        @Override
+        public void resume() {
+            Objects.requireNonNull(watch).resume();
         }
 
         boolean isSynced() {

@@ -200,6 +200,38 @@ class EventTurnsTest {
     }
 
     @Test
+    void watchersOfDifferentSpeedsMeetForProgress() {
+        Peer peer = peerThatLags();
+        Watcher light = peer.watch("b");
+        long requestedAt = store.revision();
+        peer.requestProgress();
+        for (int i = 0; i < 8; i++) {
+            run();
+            put(LARGE_BYTES, "a");
+            put(1, "b");
+            peer.read(LARGE_BYTES);
+        }
+        assertThat(peer.progress).containsExactly(requestedAt);
+        readAll();
+        light.assertComplete();
+    }
+
+    @Test
+    void progressRequestHoldsNoEventBehindAWatcherOfThePast() {
+        Turn ignored = new Peer().ticket.sending(3 << 20);
+        put(LARGE_BYTES, "a");
+        Peer peer = new Peer();
+        Watcher past = peer.watch("a", 1);
+        Watcher live = peer.watch("b");
+        peer.requestProgress();
+        run();
+        put(1, "b");
+        readAll();
+        assertThat(past.received).isEmpty();
+        live.assertComplete();
+    }
+
+    @Test
     void canceledWatcherNoLongerDelaysProgress() {
         Peer peer = peerThatLags();
         peer.requestProgress();
