@@ -462,9 +462,10 @@ public final class MvccStore implements AutoCloseable {
 
     /**
      * Frees the disk space of compacted rows. Blocks while it rewrites the whole state; reads and
-     * writes continue. Rows stay if an open view or a lagging watcher can still read them.
+     * writes continue. A watcher that still needs such rows ends, or one frozen client could keep the disk full.
      */
     public void defragment() {
+        compacted.clear();
         backend.defragment();
         live.forgetPeak();
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>So even a current watcher may need history. A compaction therefore spares the watchers that exist already, unless they still need its
- * revisions after 1,024 more compactions or 256 MiB of writes ({@code CompactedHistory}).
+ * revisions after a defragmentation, 1,024 more compactions or 256 MiB of writes ({@code CompactedHistory}).
  */
 public final class WatchHub implements CommitListener {
     private final MvccStore store;

@@ -90,6 +90,15 @@ final class CompactedHistoryTest {
     }
 
     @Test
+    void defragmentationKeepsNothing() {
+        Reader reader = overtaken();
+
+        store.defragment();
+
+        assertCanceled(reader);
+    }
+
+    @Test
     void importWithAGapCancelsWatchers() throws MalformedHistoryException {
         Reader reader = new Reader(0);
         ApplyBatch batch = store.beginBatch();
