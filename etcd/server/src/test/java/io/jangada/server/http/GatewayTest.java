@@ -326,7 +326,7 @@ class GatewayTest {
     @Test
     void stalledBodyIsRefused() {
         client.say("POST /v3/kv/put HTTP/1.1\r\nContent-Length: 1000000\r\n\r\n{");
-        other.ask(Lane.LARGE_REQUESTS, 1, Runnable::run, Turn::end);
+        other.ask(Lane.LARGE_REQUESTS, 1_000_000, Runnable::run, Turn::end);
         tick(STALL.plusSeconds(1));
         assertThat(client.heard()).contains("connection: close", "too many requests");
     }
