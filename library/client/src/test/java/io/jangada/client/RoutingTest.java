@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client finds groups, and follows them. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -58,6 +60,31 @@ class RoutingTest {
 
         assertThat(calls.stream().map(TestHosts::applied)).doesNotHaveDuplicates();
         assertThat(count(client, Consistency.LINEARIZABLE)).isEqualTo(203);
+    }
+
+    /** The port needs no drain: a session makes it safe to retry a call whose outcome is unknown. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cleanStopOfTheLeaderFailsNoCall(boolean closesPortFirst) throws IOException {
+        var groups = hosts.begin(1, 3);
+        RaftClient client = hosts.client();
+        applied(client.call(1, ADD));
+        while (groups.getFirst().node().status().leader() != 3) {
+            groups.getFirst().node().transferLeadership(3).join();
+        }
+        applied(client.call(1, ADD));
+
+        hosts.get(3).relay().loseAnswers();
+        var calls = IntStream.range(0, 200).mapToObj(ignored -> client.call(1, ADD)).toList();
+        groups.getLast().counter().reaching(3).join();
+        if (closesPortFirst) {
+            hosts.get(3).service().close();
+        }
+        hosts.get(3).host().close();
+        hosts.get(3).service().close();
+
+        assertThat(calls.stream().map(TestHosts::applied)).doesNotHaveDuplicates();
+        assertThat(count(client, Consistency.LINEARIZABLE)).isEqualTo(202);
     }
 
     @Tag("thorough")
