@@ -102,9 +102,9 @@ public final class LocalMember {
         this.shortReaders = shortReaders;
         this.tracer = new RequestTracer(clock, config.limits().warningRequestDuration());
         this.retries = new Retries(config, loop, clock);
-        // The two lanes for writes have pendingWritesBytes together, and may exceed that by two large requests.
+        // The two lanes for writes have pendingWritesBytes together, and may exceed that by half, and by one request.
         this.usual = new Backlog(APPLY_GAP_MAX,
-                2 * sizes.pendingWritesBytes() + 2L * config.maxRequestBytes());
+                2 * sizes.pendingWritesBytes() + config.maxRequestBytes());
         this.permits = new ReadPermits(clock, tracer);
     }
 

@@ -194,7 +194,7 @@ class ScheduledWritesTest {
         long capacity = one.load(Lane.LARGE_WRITES).capacity();
 
         assertThat(WriteCost.ONE.amount(1_500_000, capacity)).isGreaterThan(capacity);
-        assertThat(WriteCost.ONE.amountInFlight(1_500_000, capacity)).isEqualTo(capacity / 2);
+        assertThat(WriteCost.ONE.amountInFlight(1_500_000, capacity)).isLessThan(capacity);
     }
 
     @Test

@@ -105,13 +105,13 @@ public record WriteCost(long rows, long responseBytes) {
                 Math.ceilDiv(capacity * Math.clamp(work, OPERATION_ROWS, laneRows), laneRows));
     }
 
-    /** The write's part of its lane afterwards. A write may be lost on its way to the leader, so it never fills the lane alone. */
+    /** The write's part of its lane afterwards. A write may be lost on its way to the leader, so the largest ones count only half. */
     public long amountInFlight(long requestBytes, long capacity) {
         long bytesMin = lane(requestBytes) == Lane.SMALL_WRITES
                 ? Math.max(capacity / SMALL_WRITES_MAX,
                         Math.min(PROPOSAL_BYTES, capacity / LANE_OPERATIONS))
                 : Lane.SMALL_BYTES_MAX;
-        return Math.min(Math.max(requestBytes, bytesMin), Math.ceilDiv(capacity, 2));
+        return Math.max(bytesMin, Math.clamp(capacity / 2, requestBytes / 2, requestBytes));
     }
 
     /** How many times the write's work would fill the lane of large writes. */
