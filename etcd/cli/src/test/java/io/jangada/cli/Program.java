@@ -94,7 +94,7 @@ public final class Program {
     }
 
     /** Whether {@code program} is in the {@code PATH}. */
-    static boolean isInstalled(String program) {
+    public static boolean isInstalled(String program) {
         return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }

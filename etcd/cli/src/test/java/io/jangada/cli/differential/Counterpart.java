@@ -18,13 +18,13 @@ import java.util.regex.Pattern;
  *
  * @param version its minor version, such as {@code 3.7}
  */
-record Counterpart(Path program, String version) {
+public record Counterpart(Path program, String version) {
     /** The versions whose differences {@link KnownDifference} lists. */
     private static final List<String> VERSIONS = List.of("3.4", "3.7");
     private static final Pattern VERSION = Pattern.compile("etcd Version: (\\d+\\.\\d+)\\.");
 
     /** The program that {@code -Djangada.etcd} names, or else the first etcd 3.4 or 3.7 on the PATH. */
-    static Optional<Counterpart> find() {
+    public static Optional<Counterpart> find() {
         String named = System.getProperty("jangada.etcd", "");
         if (!named.isEmpty()) {
             Optional<Counterpart> given = at(Path.of(named));

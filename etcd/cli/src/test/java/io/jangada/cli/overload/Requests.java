@@ -19,7 +19,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** The requests that several clients send. Like etcd's Go client, the stubs wait for a connection, and retry no error. Any thread. */
-final class Requests {
+public final class Requests {
 
     /** The prefix of the keys that the clients list. Nobody changes them. */
     static final String OBJECTS = "/objects/";
@@ -29,27 +29,27 @@ final class Requests {
 
     private Requests() {}
 
-    static CallOptions options() {
+    public static CallOptions options() {
         return CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(Polling.PATIENCE);
     }
 
-    static KVGrpc.KVBlockingStub kv(Channel channel) {
+    public static KVGrpc.KVBlockingStub kv(Channel channel) {
         return KVGrpc.newBlockingStub(channel).withWaitForReady()
                 .withDeadlineAfter(Polling.PATIENCE);
     }
 
     /** Grants a lease, and returns its ID. */
-    static long grant(Channel channel, long ttlSeconds) {
+    public static long grant(Channel channel, long ttlSeconds) {
         return ClientCalls.blockingUnaryCall(channel, LeaseGrpc.getLeaseGrantMethod(), options(),
                 LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build()).getID();
     }
 
-    static long revision(Channel channel) {
+    public static long revision(Channel channel) {
         return kv(channel).range(prefix("/none/").build()).getHeader().getRevision();
     }
 
     /** A put of a value that does not compress. */
-    static PutRequest.Builder put(String key, int valueBytes) {
+    public static PutRequest.Builder put(String key, int valueBytes) {
         byte[] value = new byte[valueBytes];
         ThreadLocalRandom.current().nextBytes(value);
         return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
@@ -57,7 +57,7 @@ final class Requests {
     }
 
     /** Sends {@code count} puts in as few transactions as {@link #TXN_PUT_COUNT} allows. */
-    static void putAll(Channel channel, int count, IntFunction<PutRequest.Builder> puts) {
+    public static void putAll(Channel channel, int count, IntFunction<PutRequest.Builder> puts) {
         for (int first = 0; first < count; first += TXN_PUT_COUNT) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             IntStream.range(first, Math.min(count, first + TXN_PUT_COUNT))
@@ -66,7 +66,7 @@ final class Requests {
         }
     }
 
-    static RangeRequest.Builder prefix(String prefix) {
+    public static RangeRequest.Builder prefix(String prefix) {
         return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(prefix))
                 .setRangeEnd(ByteString.copyFromUtf8(prefix + "~"));
     }
@@ -75,7 +75,7 @@ final class Requests {
         return prefix(OBJECTS).setLimit(objectCount).build();
     }
 
-    static WatchRequest watch(String prefix, long startRevision) {
+    public static WatchRequest watch(String prefix, long startRevision) {
         RangeRequest.Builder range = prefix(prefix);
         return WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(range.getKey())
