@@ -4,6 +4,8 @@ package io.jangada.mvcc;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +21,14 @@ final class CompactedHistory {
     static final int COMPACTIONS_MAX = 1_024;
     /** A snapshot lasts until the store has written this much more. */
     static final long WRITTEN_BYTES_MAX = 256L << 20;
+    /** Well below the 5 s for which etcdctl waits for a defragmentation. */
+    private static final int DRAIN_SECONDS_MAX = 2;
 
     private final NavigableMap<Long, Kept> byCompactRevision = new TreeMap<>();
     private long writtenBytes;
     private boolean isOpen;
 
-    private record Kept(Published state, long writtenBytes) {}
+    private record Kept(Published state, long writtenBytes, CountDownLatch released) {}
 
     /** Starts to keep snapshots. The caller must {@linkplain #releaseBefore release} them. */
     synchronized void open() {
@@ -33,7 +37,8 @@ final class CompactedHistory {
 
     /** Takes over {@code state}, which can still read what the compaction at {@code compactRevision} deletes. */
     synchronized void keep(long compactRevision, Published state) {
-        byCompactRevision.put(compactRevision, new Kept(state, writtenBytes));
+        byCompactRevision.put(compactRevision,
+                new Kept(state, writtenBytes, new CountDownLatch(1)));
         if (!isOpen || byCompactRevision.size() > COMPACTIONS_MAX) {
             releaseOldest();
         }
@@ -67,7 +72,26 @@ final class CompactedHistory {
     }
 
     private void releaseOldest() {
-        byCompactRevision.pollFirstEntry().getValue().state.release();
+        Kept oldest = byCompactRevision.pollFirstEntry().getValue();
+        oldest.state.release();
+        oldest.released.countDown();
+    }
+
+    /** Releases the present snapshots. Blocks until the watchers have passed them, but not for a frozen one. */
+    void drain() {
+        Map.Entry<Long, Kept> newest;
+        synchronized (this) {
+            newest = byCompactRevision.lastEntry();
+        }
+        if (newest == null) {
+            return;
+        }
+        try {
+            boolean ignored = newest.getValue().released.await(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+        releaseBefore(newest.getKey() + 1);
     }
 
     void clear() {

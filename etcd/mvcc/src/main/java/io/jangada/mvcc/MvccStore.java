@@ -462,10 +462,10 @@ public final class MvccStore implements AutoCloseable {
 
     /**
      * Frees the disk space of compacted rows. Blocks while it rewrites the whole state; reads and
-     * writes continue. A watcher that still needs such rows ends, or one frozen client could keep the disk full.
+     * writes continue. A watcher that still needs such rows after 2 s ends, or one frozen client could keep the disk full.
      */
     public void defragment() {
-        compacted.clear();
+        compacted.drain();
         backend.defragment();
         live.forgetPeak();
     }

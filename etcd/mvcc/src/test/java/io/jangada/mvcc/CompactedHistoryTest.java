@@ -90,6 +90,22 @@ final class CompactedHistoryTest {
     }
 
     @Test
+    void defragmentationWaitsForAWatcherThatReads() throws InterruptedException {
+        Reader reader = overtaken();
+        Thread defragmenter = Thread.ofPlatform().start(store::defragment);
+        while (defragmenter.getState() == Thread.State.RUNNABLE) {
+            Thread.onSpinWait();
+        }
+
+        reader.resume();
+        loop.runAll();
+        defragmenter.join();
+
+        assertThat(reader.events).hasSize(2);
+    }
+
+    @Tag("slow")
+    @Test
     void defragmentationKeepsNothing() {
         Reader reader = overtaken();
 
