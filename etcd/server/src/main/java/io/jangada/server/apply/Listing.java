@@ -12,6 +12,7 @@ import io.jangada.mvcc.ReadView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /**
  * The keys of a sorted or filtered answer whose key-values are too large to hold in memory. The
@@ -48,6 +49,12 @@ public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long c
      * @throws RequestRejected if the keys exceed the allowance, or the revision is compacted or in the future
      */
     public static Listing of(ReadView view, RangeRequest request, Allowance allowance) {
+        return of(view, request, allowance, bytes -> {});
+    }
+
+    /** The same, and gives {@code sizes} the encoded length of each listed key-value. */
+    public static Listing of(ReadView view, RangeRequest request, Allowance allowance,
+            IntConsumer sizes) {
         List<Entry> entries = new ArrayList<>();
         long count = 0;
         long heldBytes = 0;
@@ -77,6 +84,7 @@ public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long c
         sort(request, entries);
         boolean hasMore = request.getLimit() > 0 && entries.size() > request.getLimit();
         List<Entry> returned = hasMore ? entries.subList(0, (int) request.getLimit()) : entries;
+        returned.forEach(entry -> sizes.accept(entry.bytes()));
         return new Listing(returned.stream().map(entry -> entry.keyValue().key()).toList(),
                 returned.stream().mapToLong(Entry::bytes).sum(), hasMore, count);
     }

@@ -4,7 +4,6 @@ package io.jangada.server.grpc;
 import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.server.internal.scheduler.Ticket;
-import io.jangada.server.internal.scheduler.Turn;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,18 +22,6 @@ final class ApplyPace {
 
     ApplyPace(LocalMember member) {
         this.member = member;
-    }
-
-    /** Lets {@code turn} shrink to {@code bytes}. Work that would fill the lane {@code laneCount} times first gets as many steps. */
-    void proposed(Ticket ticket, Turn turn, long bytes, long laneCount) {
-        if (laneCount <= 1) {
-            turn.proposed(bytes);
-            return;
-        }
-        member.loop().schedule(() -> {
-            turn.proposed(bytes);
-            step(ticket);
-        }, (laneCount - 1) * STEP_NANOS);
     }
 
     /** Begins a step, because a write may be waiting. */

@@ -89,14 +89,14 @@ final class Pieces {
         return this;
     }
 
-    /** Adds the key-values of {@code listing} to the response to {@code range}. Each has about {@code keyValueBytesMax} at most. */
+    /** Adds the key-values of {@code listing} to the response to {@code range}. Each has {@code keyValueBytesMax} at most. */
     Pieces add(RangeRequest range, Listing listing, long keyValueBytesMax) {
         List<ByteString> keys = listing.keys();
         if (!keys.isEmpty()) {
             left.add(new Listed(range, keys, 0));
             bytes += keys.size() + listing.bytes();
             planBytes += keys.stream().mapToLong(key -> OBJECT_BYTES + key.size()).sum();
-            pageBytesMax = Math.max(pageBytesMax, Math.min(listing.bytes(), keyValueBytesMax));
+            pageBytesMax = Math.max(pageBytesMax, keyValueBytesMax);
         }
         return this;
     }

@@ -15,6 +15,7 @@ import io.jangada.server.apply.RangeReader;
 import io.jangada.server.calls.internal.WholeAnswers;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 
@@ -92,8 +93,9 @@ record RangeRead(LocalMember member, PageCounts counts,
             return head.add(RangeReader.read(RangeReader.Source.of(view), request, allowance)
                     .build().toByteString());
         }
-        Listing listing = Listing.of(view, request, allowance);
-        return head.add(request, listing, member.config().maxRequestBytes())
+        IntSummaryStatistics sizes = new IntSummaryStatistics();
+        Listing listing = Listing.of(view, request, allowance, sizes);
+        return head.add(request, listing, sizes.getMax())
                 .add(end(listing.hasMore(), listing.count()));
     }
 

@@ -75,7 +75,7 @@ final class WriteCall {
         ApplyPace pace = waiting.pace();
         Consumer<Turn> begin = turn -> {
             new Proposal(lane, turn, answer).begin(request);
-            pace.proposed(ticket, turn, amountInFlight, cost.laneCount());
+            turn.proposed(amountInFlight);
         };
         Turn free = ticket.maybeTake(lane, amount);
         if (free != null) {

@@ -131,9 +131,11 @@ class ScheduledReadsTest {
                 .anyMatch(TicketClient::hasParts);
     }
 
-    @Test
-    void slowListsLeaveMemoryForTheirConnection() {
-        var lists = IntStream.range(0, 3).mapToObj(i -> range(LIST)).toList();
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "DESCEND"})
+    void slowListsLeaveMemoryForTheirConnection(SortOrder order) {
+        var lists = IntStream.range(0, 3)
+                .mapToObj(i -> range(prefix("pod").setSortOrder(order).build())).toList();
         lists.forEach(TicketClient::freeze);
         one.run(1);
 

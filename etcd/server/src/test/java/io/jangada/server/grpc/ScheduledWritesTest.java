@@ -198,13 +198,13 @@ class ScheduledWritesTest {
     }
 
     @Test
-    void aVerySlowWriteKeepsItsLaneForLonger() throws Exception {
+    void onlyTwoVerySlowWritesAreInFlight() throws Exception {
         ScheduledMember alone = new ScheduledMember(List.of(1L, 2L, 3L));
         alone.fill("k", 10_300, 1);
         var deletions = Stream.generate(() -> alone.call("a", alone.kv::deleteRange,
                 AppliedLog.deletion().getDeleteRange())).limit(5).toList();
 
-        alone.virtual.loops().runFor(Duration.ofMillis(30));
+        alone.run(1);
 
         assertThat(deletions.size() - alone.load(Lane.LARGE_WRITES).waiting()).isEqualTo(2);
     }

@@ -25,6 +25,8 @@ public record WriteCost(long rows, long responseBytes) {
     private static final int SMALL_WRITES_MAX = 4_096;
     /** About the memory of a proposal's objects. */
     private static final int PROPOSAL_BYTES = 1 << 10;
+    /** A few bytes can ask for any amount of work. Writes with a {@link #laneCount} may have this much of it in flight. */
+    static final int SCANNED_LANES_MAX = 16;
     /** Storing this much of a request takes about as long as reading a row. */
     private static final int REQUEST_BYTES_PER_ROW = 128;
     /** A write with more work is slow. */
@@ -110,12 +112,13 @@ public record WriteCost(long rows, long responseBytes) {
         long bytesMin = lane(requestBytes) == Lane.SMALL_WRITES
                 ? Math.max(capacity / SMALL_WRITES_MAX,
                         Math.min(PROPOSAL_BYTES, capacity / LANE_OPERATIONS))
-                : Lane.SMALL_BYTES_MAX;
+                : Math.max(Lane.SMALL_BYTES_MAX,
+                        Math.min(capacity / 2, capacity / SCANNED_LANES_MAX * laneCount()));
         return Math.max(bytesMin, Math.clamp(capacity / 2, requestBytes / 2, requestBytes));
     }
 
     /** How many times the write's work would fill the lane of large writes. */
-    public long laneCount() {
+    long laneCount() {
         return rows / LANE_ROWS;
     }
 }

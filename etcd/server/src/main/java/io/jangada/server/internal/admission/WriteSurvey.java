@@ -23,8 +23,6 @@ public final class WriteSurvey {
     private static final int SEEK_ROWS = 4;
     /** Enough for the queue of a lock with a thousand clients, which a transaction reads in both branches. */
     private static final int SHORT_ROWS_MAX = 2_048;
-    /** The survey of a comparison stops at this {@link WriteCost#laneCount}. */
-    private static final int COMPARED_LANES_MAX = 32;
 
     private final RequestAdmission admission;
     private final ReadView view;
@@ -87,7 +85,7 @@ public final class WriteSurvey {
 
     private void addCompared(RangeRequest range) {
         Size size = measure(range, found -> cost.plus(WriteCost.ofScanned(found.count, found.bytes))
-                .laneCount() >= COMPARED_LANES_MAX);
+                .laneCount() >= WriteCost.SCANNED_LANES_MAX / 2);
         cost = cost.plus(WriteCost.ofScanned(size.count, size.bytes));
     }
 
