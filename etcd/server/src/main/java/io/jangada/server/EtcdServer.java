@@ -125,7 +125,7 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Stops the member. It first waits up to 5 s for open requests, but not for watches, locks and other calls that may last for ever. It
+     * Stops the member. It first waits up to 5 s for open requests, but not for watches and other streams that may last for ever. It
      * then transfers any leadership, and closes its files. It waits only briefly for peers, but a slow disk can delay it without limit
      * (docs/server/running.md, "Stopping a member"). Idempotent.
      */

@@ -73,7 +73,9 @@ record HttpAccess(HttpConfig config) {
     static boolean isCrossOrigin(HttpHeaders request, HttpScheme scheme) {
         String origin = request.get(HttpHeaderNames.ORIGIN,
                 request.get(HttpHeaderNames.SEC_WEBSOCKET_ORIGIN)); // Its name in drafts 7 and 8.
-        String own = request.get("x-forwarded-proto", scheme.toString()) + "://"
+        // Each proxy of a chain may append its own scheme, and some write ws or wss.
+        String first = request.get("x-forwarded-proto", scheme.toString()).split(",", 2)[0].strip();
+        String own = first.replaceFirst("^ws", "http") + "://"
                 + request.get(HttpHeaderNames.HOST, "");
         return origin != null && !origin.equalsIgnoreCase(own);
     }

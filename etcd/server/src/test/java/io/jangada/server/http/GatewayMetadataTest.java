@@ -51,8 +51,10 @@ class GatewayMetadataTest {
         headers.set("Cookie", "token=abc.1").set("Host", "a.test").set("Origin", "https://a.test");
         assertThat(socketAuthorization(HttpScheme.HTTPS)).isEqualTo("Bearer abc.1");
         assertThat(socketAuthorization(HttpScheme.HTTP)).isNull();
-        headers.set("X-Forwarded-Proto", "https");
-        assertThat(socketAuthorization(HttpScheme.HTTP)).isEqualTo("Bearer abc.1");
+        for (String scheme : new String[]{"https", "wss", "https, http"}) {
+            headers.set("X-Forwarded-Proto", scheme);
+            assertThat(socketAuthorization(HttpScheme.HTTP)).isEqualTo("Bearer abc.1");
+        }
         headers.set("Origin", "http://a.test");
         assertThat(socketAuthorization(HttpScheme.HTTP)).isNull();
     }

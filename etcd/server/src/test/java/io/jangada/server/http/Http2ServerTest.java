@@ -539,11 +539,11 @@ class Http2ServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {WATCH, "/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign"})
-    void drainDoesNotWaitForACallThatMayLastForEver(String path) {
+    void drainWaitsForALockButNotForAWatch(String path) {
         begin(1, headers(path));
         var drained = ConnectionDrain.begin(server);
         exchange();
-        assertThat(drained).isDone();
+        assertThat(drained.isDone()).isEqualTo(path.equals(WATCH));
     }
 
     @Test

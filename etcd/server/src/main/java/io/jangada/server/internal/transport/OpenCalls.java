@@ -5,14 +5,11 @@ import io.grpc.MethodDescriptor;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the calls of one connection for which a clean stop waits. Belongs to the connection's loop. */
 public final class OpenCalls {
     private static final AttributeKey<OpenCalls> KEY = AttributeKey.valueOf(OpenCalls.class, "own");
-    private static final Set<String> WAITING_FOR_OTHERS = Set.of("v3lockpb.Lock/Lock",
-            "v3electionpb.Election/Campaign");
     private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
 
     private int count;
@@ -33,8 +30,7 @@ public final class OpenCalls {
     /** Whether a stop waits for a call of {@code method}. The other calls may last for ever, and their clients can retry them elsewhere. */
     public static boolean isAwaited(MethodDescriptor<?, ?> method) {
         return method.getType() == MethodDescriptor.MethodType.UNARY
-                ? !WAITING_FOR_OTHERS.contains(method.getFullMethodName())
-                : method.getFullMethodName().equals(RANGE_STREAM);
+                || method.getFullMethodName().equals(RANGE_STREAM);
     }
 
     /** Counts a call until {@link #remove}. */
