@@ -198,6 +198,21 @@ class ScheduledWritesTest {
     }
 
     @Test
+    void scansInFlightCountInProportion() {
+        long capacity = 16 << 20;
+        TxnRequest older = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestRange(prefix("k").setRevision(1)))
+                .build();
+
+        assertThat(WriteCost.of(older).amountInFlight(100, capacity))
+                .isEqualTo(capacity / 16);
+        assertThat(WriteCost.ofReturned(512, 0).amountInFlight(100, capacity))
+                .isEqualTo(capacity / 256);
+        assertThat(WriteCost.ofReturned(4_096, 0).amountInFlight(100, capacity))
+                .isEqualTo(capacity / 32);
+    }
+
+    @Test
     void onlyTwoVerySlowWritesAreInFlight() throws Exception {
         ScheduledMember alone = new ScheduledMember(List.of(1L, 2L, 3L));
         alone.fill("k", 10_300, 1);

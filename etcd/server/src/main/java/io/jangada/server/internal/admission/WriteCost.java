@@ -12,9 +12,11 @@ import java.util.List;
  * An estimate of what a write costs besides the bytes of its request. It decides only how long the write waits. Immutable.
  *
  * @param rows the time to apply the write, as the number of rows that a scan reads in that time
+ * @param scannedRows the part of {@code rows} that comes from stored data, and not from the request
  * @param responseBytes the memory for the response, as {@link Allowance} estimates it
  */
-public record WriteCost(long rows, long responseBytes) {
+public record WriteCost(long rows, long scannedRows, long responseBytes) {
+
     private static final int OPERATION_ROWS = 32;
     private static final int DELETION_ROWS = 8;
     private static final int COUNT_ROWS = 128;
@@ -25,22 +27,40 @@ public record WriteCost(long rows, long responseBytes) {
     private static final int SMALL_WRITES_MAX = 4_096;
     /** About the memory of a proposal's objects. */
     private static final int PROPOSAL_BYTES = 1 << 10;
-    /** A few bytes can ask for any amount of work. Writes with a {@link #laneCount} may have this much of it in flight. */
-    static final int SCANNED_LANES_MAX = 16;
     /** Storing this much of a request takes about as long as reading a row. */
     private static final int REQUEST_BYTES_PER_ROW = 128;
     /** A write with more work is slow. */
     static final int SMALL_ROWS_MAX = 32 * OPERATION_ROWS;
     /** A write with this much work takes the whole lane of large writes. */
     static final int LANE_ROWS = 256 * OPERATION_ROWS;
+    /** A few bytes can ask for any amount of work. So the writes in flight in one lane may scan only this much. */
+    static final int SCANNED_ROWS_MAX = 16 * LANE_ROWS;
     private static final long SMALL_RESPONSE_BYTES_MAX = Allowance.bytes(128, Lane.SMALL_BYTES_MAX);
 
     /** One operation on one key. */
-    public static final WriteCost ONE = new WriteCost(OPERATION_ROWS, 0);
+    public static final WriteCost ONE = new WriteCost(OPERATION_ROWS, 0, 0);
 
     /** The operations of {@code txn}, without the data in their ranges. */
     public static WriteCost of(TxnRequest txn) {
-        return new WriteCost(rows(txn), 0);
+        return new WriteCost(rows(txn), LANE_ROWS * olderRangeCount(txn), 0);
+    }
+
+    private static long olderRangeCount(TxnRequest txn) {
+        return Math.max(olderRangeCount(txn.getSuccessList()),
+                olderRangeCount(txn.getFailureList()));
+    }
+
+    private static long olderRangeCount(List<RequestOp> ops) {
+        long count = 0;
+        for (RequestOp op : ops) {
+            RangeRequest range = op.getRequestRange();
+            if (op.hasRequestTxn()) {
+                count += olderRangeCount(op.getRequestTxn());
+            } else if (!range.getRangeEnd().isEmpty() && range.getRevision() > 0) {
+                count++;
+            }
+        }
+        return count;
     }
 
     private static long rows(TxnRequest txn) {
@@ -69,20 +89,22 @@ public record WriteCost(long rows, long responseBytes) {
 
     /** Only the memory of a response. */
     public static WriteCost ofResponse(long bytes) {
-        return new WriteCost(0, bytes);
+        return new WriteCost(0, 0, bytes);
     }
 
     static WriteCost ofScanned(long count, long bytes) {
-        return new WriteCost(count + bytes / ROW_BYTES, 0);
+        long rows = count + bytes / ROW_BYTES;
+        return new WriteCost(rows, rows, 0);
     }
 
     static WriteCost ofDeleted(long count) {
-        return new WriteCost(count * DELETION_ROWS, 0);
+        return ofScanned(count * DELETION_ROWS, 0);
     }
 
     /** The sum of both costs. */
     public WriteCost plus(WriteCost other) {
-        return new WriteCost(rows + other.rows, responseBytes + other.responseBytes);
+        return new WriteCost(rows + other.rows, scannedRows + other.scannedRows,
+                responseBytes + other.responseBytes);
     }
 
     /** Whether the write needs a turn for its response before it is proposed. */
@@ -112,13 +134,10 @@ public record WriteCost(long rows, long responseBytes) {
         long bytesMin = lane(requestBytes) == Lane.SMALL_WRITES
                 ? Math.max(capacity / SMALL_WRITES_MAX,
                         Math.min(PROPOSAL_BYTES, capacity / LANE_OPERATIONS))
-                : Math.max(Lane.SMALL_BYTES_MAX,
-                        Math.min(capacity / 2, capacity / SCANNED_LANES_MAX * laneCount()));
-        return Math.max(bytesMin, Math.clamp(capacity / 2, requestBytes / 2, requestBytes));
+                : Lane.SMALL_BYTES_MAX;
+        long forScans = Math.min(capacity / 2, capacity * scannedRows / SCANNED_ROWS_MAX);
+        return Math.max(Math.max(bytesMin, forScans),
+                Math.clamp(capacity / 2, requestBytes / 2, requestBytes));
     }
 
-    /** How many times the write's work would fill the lane of large writes. */
-    long laneCount() {
-        return rows / LANE_ROWS;
-    }
 }

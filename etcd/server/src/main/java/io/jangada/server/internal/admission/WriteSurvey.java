@@ -85,7 +85,7 @@ public final class WriteSurvey {
 
     private void addCompared(RangeRequest range) {
         Size size = measure(range, found -> cost.plus(WriteCost.ofScanned(found.count, found.bytes))
-                .laneCount() >= WriteCost.SCANNED_LANES_MAX / 2);
+                .rows() >= WriteCost.SCANNED_ROWS_MAX / 2);
         cost = cost.plus(WriteCost.ofScanned(size.count, size.bytes));
     }
 
