@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Lets waiting writes in as fast as the member applies them, however long a commit takes (ADR 32). A new write's turn counts the work of
  * applying it. That work has had its time after a short step, unless committed entries still wait for the state machine. From then on, the
- * turn counts only the write's bytes. Thread-safe.
+ * turn counts only the write's bytes and scans. Thread-safe.
  */
 final class ApplyPace {
     /** A fast machine applies a full lane in about this time. Without a pause, a whole flood would be proposed before its first commit. */
