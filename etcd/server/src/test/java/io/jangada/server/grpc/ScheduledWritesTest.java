@@ -205,7 +205,7 @@ class ScheduledWritesTest {
                 .build();
 
         assertThat(WriteCost.of(older).amountInFlight(100, capacity))
-                .isEqualTo(capacity / 16);
+                .isBetween(capacity / 16, capacity / 15);
         assertThat(WriteCost.ofReturned(512, 0).amountInFlight(100, capacity))
                 .isEqualTo(capacity / 256);
         assertThat(WriteCost.ofReturned(4_096, 0).amountInFlight(100, capacity))

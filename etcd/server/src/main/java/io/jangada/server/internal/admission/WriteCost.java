@@ -42,25 +42,7 @@ public record WriteCost(long rows, long scannedRows, long responseBytes) {
 
     /** The operations of {@code txn}, without the data in their ranges. */
     public static WriteCost of(TxnRequest txn) {
-        return new WriteCost(rows(txn), LANE_ROWS * olderRangeCount(txn), 0);
-    }
-
-    private static long olderRangeCount(TxnRequest txn) {
-        return Math.max(olderRangeCount(txn.getSuccessList()),
-                olderRangeCount(txn.getFailureList()));
-    }
-
-    private static long olderRangeCount(List<RequestOp> ops) {
-        long count = 0;
-        for (RequestOp op : ops) {
-            RangeRequest range = op.getRequestRange();
-            if (op.hasRequestTxn()) {
-                count += olderRangeCount(op.getRequestTxn());
-            } else if (!range.getRangeEnd().isEmpty() && range.getRevision() > 0) {
-                count++;
-            }
-        }
-        return count;
+        return new WriteCost(rows(txn), 0, 0);
     }
 
     private static long rows(TxnRequest txn) {
@@ -135,7 +117,8 @@ public record WriteCost(long rows, long scannedRows, long responseBytes) {
                 ? Math.max(capacity / SMALL_WRITES_MAX,
                         Math.min(PROPOSAL_BYTES, capacity / LANE_OPERATIONS))
                 : Lane.SMALL_BYTES_MAX;
-        long forScans = Math.min(capacity / 2, capacity * scannedRows / SCANNED_ROWS_MAX);
+        long heldRows = rows >= LANE_ROWS ? rows : scannedRows; // Counts, older revisions and nested operations can be as slow as a scan.
+        long forScans = Math.min(capacity / 2, capacity * heldRows / SCANNED_ROWS_MAX);
         return Math.max(Math.max(bytesMin, forScans),
                 Math.clamp(capacity / 2, requestBytes / 2, requestBytes));
     }
