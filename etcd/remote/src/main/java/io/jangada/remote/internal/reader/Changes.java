@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.reader;
 
+import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -100,8 +101,9 @@ public final class Changes
     /** The same, with {@code clock} for the times of arrival. */
     public static Changes watch(Side side, long revision, Path tempDir, InstantSource clock) {
         Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX, clock);
-        changes.start(side, WatchCreateRequest.newBuilder().setKey(Side.ZERO).setRangeEnd(Side.ZERO)
-                .setStartRevision(revision + 1));
+        changes.start(side.channel(),
+                WatchCreateRequest.newBuilder().setKey(Side.ZERO).setRangeEnd(Side.ZERO)
+                        .setStartRevision(revision + 1));
         return changes;
     }
 
@@ -110,23 +112,30 @@ public final class Changes
         Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX,
                 InstantSource.system());
         changes.isFiltered = true;
-        changes.start(side,
+        changes.start(side.channel(),
                 WatchCreateRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end())
                         .addFilters(WatchCreateRequest.FilterType.NOPUT)
                         .setStartRevision(revision + 1));
         return changes;
     }
 
-    private void start(Side at, WatchCreateRequest.Builder request) {
-        WatchGrpc.newStub(at.channel()).withMaxInboundMessageSize(MESSAGE_BYTES_MAX).watch(this)
-                .onNext(WatchRequest.newBuilder().setCreateRequest(request).build());
+    void start(Channel channel, WatchCreateRequest.Builder request) {
+        WatchGrpc.newStub(channel).withMaxInboundMessageSize(MESSAGE_BYTES_MAX).watch(this);
+        send(WatchRequest.newBuilder().setCreateRequest(request));
     }
 
     /** Lets {@link #received} pass the revisions without deletions. A member may ignore the request while the watch is behind. */
     public synchronized void requestProgress() {
-        if (call != null && isCreated && failure == null) {
-            call.onNext(WatchRequest.newBuilder()
-                    .setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+        if (isCreated) {
+            send(WatchRequest.newBuilder()
+                    .setProgressRequest(WatchProgressRequest.getDefaultInstance()));
+        }
+    }
+
+    /* The call may fail even before its first request. It is cancelled then, and gRPC would throw. */
+    private synchronized void send(WatchRequest.Builder request) {
+        if (call != null && failure == null) {
+            call.onNext(request.build());
         }
     }
 

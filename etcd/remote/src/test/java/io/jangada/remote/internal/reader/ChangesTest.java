@@ -5,7 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.remote.internal.reader.Changes.Revision;
 import java.nio.file.Path;
@@ -14,6 +21,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +52,56 @@ class ChangesTest {
             assertThatThrownBy(() -> changes.after(10, 100, NOW))
                     .hasMessageContaining("has ended the watch");
         }
+    }
+
+    @Test
+    void aCallThatFailsBeforeItsRequestKeepsItsError(@TempDir Path folder) {
+        try (Changes changes = new Changes("source", 0, folder, 2_000, clock)) {
+            changes.start(failingAtStart(), WatchCreateRequest.newBuilder());
+
+            assertThatThrownBy(() -> changes.after(0, 1, NOW)).hasMessage("UNAVAILABLE");
+        }
+    }
+
+    private static Channel failingAtStart() {
+        return new Channel() {
+            @Override
+            public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method,
+                    CallOptions options) {
+                return new FailedCall<>();
+            }
+
+            @Override
+            public String authority() {
+                return "source";
+            }
+        };
+    }
+
+    /** Refuses a message after a cancellation, as {@link ClientCall#sendMessage} specifies. */
+    private static final class FailedCall<Q, A> extends ClientCall<Q, A> {
+        private boolean isCancelled;
+
+        @Override
+        public void start(Listener<A> listener, Metadata headers) {
+            listener.onClose(Status.UNAVAILABLE, new Metadata());
+        }
+
+        @Override
+        public void cancel(@Nullable String message, @Nullable Throwable cause) {
+            isCancelled = true;
+        }
+
+        @Override
+        public void sendMessage(Q message) {
+            assertThat(isCancelled).as("cancelled before the message").isFalse();
+        }
+
+        @Override
+        public void request(int count) {}
+
+        @Override
+        public void halfClose() {}
     }
 
     @Test
