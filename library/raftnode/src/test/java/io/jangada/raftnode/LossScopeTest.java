@@ -53,6 +53,22 @@ class LossScopeTest {
         hosts.awaitVote(3, 2);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void groupThatStartsAfterTheProofLogsItsLoss(Loss loss) throws IOException {
+        hosts.begin(2, 1, 2, 3);
+        hosts.write(1, 2, "kept");
+        loseAndRepairFirstGroup(3, loss);
+
+        try (LogLines log = new LogLines()) {
+            hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+            hosts.awaitVote(3, 2);
+
+            assertThat(log.beginningWith("member has lost data")).singleElement().asString()
+                    .contains("group=2 member=3");
+        }
+    }
+
     @Test
     void newGroupNeedsOnlyAMajority() throws IOException {
         loseAndRepairFirstGroup(1, Loss.DISK);

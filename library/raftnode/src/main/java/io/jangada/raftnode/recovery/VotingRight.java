@@ -132,6 +132,9 @@ public final class VotingRight {
         startIndex = membership.get().index();
         isShortfallKnown = losses.has(group);
         hasRecovered = losses.hasRecovered(group);
+        if (isShortfallKnown) {
+            logLoss("the data directory records a loss that covers this group");
+        }
     }
 
     /** Whether {@code peer} surely knows that this member does not vote. Node loop. */
@@ -393,11 +396,15 @@ public final class VotingRight {
                     + " to be given up, stop them and recover the group on this member, or force a new"
                     + " cluster", " reason=\"" + why + "\"");
         } else {
-            log(Level.WARNING,
-                    "member has lost data and does not vote until it has caught up as a learner",
-                    " reason=\"" + why + "\"");
+            logLoss(why);
         }
         report();
+    }
+
+    private void logLoss(String why) {
+        log(Level.WARNING,
+                "member has lost data and does not vote until it has caught up as a learner",
+                " reason=\"" + why + "\"");
     }
 
     /**
