@@ -104,6 +104,32 @@ class ClientTlsTest {
     }
 
     @Test
+    void cleanStopAnswersAnOpenRequest() throws Exception {
+        try (EtcdServer server = start(anyone(), CertificateUse.CONNECTION);
+                SSLSocket json = connect(server.clientAddresses().getFirst(), "http/1.1");
+                RawHttp2 idle = new RawHttp2(connect(server.clientAddresses().getFirst(), "h2"),
+                        0)) {
+            idle.send(RawHttp2.PING, 0, 0, new byte[Long.BYTES]);
+            while (idle.read().orElseThrow().type() != RawHttp2.PING) {
+                // The member's settings come first.
+            }
+            utf8("POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nExpect: 100-continue"
+                    + "\r\nContent-Length: 14\r\n\r\n").writeTo(json.getOutputStream());
+            assertThat(json.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
+
+            Thread stop = Thread.ofPlatform().start(server::close);
+            for (int goAways = 0; goAways < 2;) {
+                goAways += idle.read().orElseThrow().type() == RawHttp2.GO_AWAY ? 1 : 0;
+            }
+            utf8("{\"key\":\"YQ==\"}").writeTo(json.getOutputStream());
+
+            assertThat(json.getInputStream().readAllBytes()).asString().contains("HTTP/1.1 200")
+                    .containsIgnoringCase("connection: close");
+            stop.join();
+        }
+    }
+
+    @Test
     void metricsUrlUsesTheSameCertificates() throws Exception {
         try (EtcdServer server = start(anyone(), CertificateUse.CONNECTION)) {
             assertThat(http(server.httpAddresses().getFirst(), "GET /metrics", "", "http/1.1"))

@@ -57,8 +57,10 @@ final class ConnectionDrain {
 
     private void awaitNextRequest() {
         HttpHandler http1 = channel.pipeline().get(HttpHandler.class);
-        if (http1 != null && http1.idleNanos().isPresent()) {
-            after(ROUND_TRIP_NANOS_MAX - http1.idleNanos().getAsLong(), this::drain);
+        if (http1 != null) { // A response that is still on its way may have promised to keep the connection open.
+            afterCalls(() -> http1.idleNanos().ifPresentOrElse(
+                    idleNanos -> after(ROUND_TRIP_NANOS_MAX - idleNanos, this::drain),
+                    this::drain));
         } else if (isOpening()) {
             after(ROUND_TRIP_NANOS_MAX, this::drain);
         } else {

@@ -158,6 +158,27 @@ class GatewayTest {
     }
 
     @Test
+    void drainServesOneMoreRequestAfterAResponseThatPromisedKeepAlive() {
+        client.read(0);
+        post("kv/put", "{}");
+        keys.answerPut();
+        client.run();
+        var drained = ConnectionDrain.begin(client.channel);
+        client.pass(Duration.ofSeconds(1));
+        client.read(Long.MAX_VALUE);
+        assertThat(client.heard()).doesNotContainIgnoringCase("connection: close").endsWith("{}");
+        assertThat(client.channel.isOpen()).isTrue();
+
+        post("kv/put", "{}");
+        client.pass(Duration.ofSeconds(1));
+        assertThat(drained).isNotDone();
+        keys.answerPut();
+
+        assertThat(client.heard()).containsIgnoringCase("connection: close").endsWith("{}");
+        assertThat(drained).isDone();
+    }
+
+    @Test
     void drainClosesAnIdleConnection() {
         var drained = ConnectionDrain.begin(client.channel);
         client.run();
