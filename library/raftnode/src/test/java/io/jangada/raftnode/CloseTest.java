@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The state in which a host leaves its directory. */
 class CloseTest {
@@ -42,6 +47,66 @@ class CloseTest {
         assertThat(cluster.stop(leader)).isLessThan(Duration.ofSeconds(1));
 
         cluster.succeed(inFlight);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"the successor stalls, 1500, 0, 5", "the other follower stalls, 0, 900, 5",
+        "the election is slow, 0, 0, 400"})
+    void closingLeaderLosesNoProposalOfASlowFollower(String name, long nearStallMillis,
+            long farStallMillis, long delayMillis) throws IOException {
+        Cluster cluster = Cluster.of(3, group -> group.electionTimeoutTicks(30));
+        long leader = cluster.awaitLeader();
+        long far = leader % 3 + 1;
+        long near = far % 3 + 1;
+        cluster.write(far, "first");
+        delay(cluster, far, 0, 0, 5);
+        cluster.write(near, "only the near follower has this entry");
+        delay(cluster, far, nearStallMillis, farStallMillis, delayMillis);
+
+        var closed = cluster.running(leader).host().closeAsync();
+        List<CompletableFuture<ProposalResult<Integer>>> results = new ArrayList<>();
+        for (int millis = 0; millis < 3_500; millis += 20) {
+            results.add(cluster.node(near).propose(Journal.line("near")));
+            results.add(cluster.node(far).propose(Journal.line("far")));
+            cluster.loops.runFor(Duration.ofMillis(20));
+        }
+
+        assertThat(closed).isDone();
+        assertThat(results).map(cluster::result)
+                .filteredOn(ProposalResult.Unknown.class::isInstance).isEmpty();
+    }
+
+    @Test
+    void followerThatNeverHearsOfTheCloseDoesNotPreventIt() throws IOException {
+        Cluster cluster = Cluster.of(3, group -> group.electionTimeoutTicks(100));
+        long leader = cluster.awaitLeader();
+        long follower = leader % 3 + 1;
+        cluster.write(follower, "first");
+        cluster.loses = parcel -> parcel.from() == leader && parcel.message().isPresent();
+
+        var closed = cluster.running(leader).host().closeAsync();
+        for (int millis = 0; millis <= 3_400; millis += 100) {
+            var unusedResult = cluster.node(follower).propose(Journal.line("more"));
+            cluster.loops.runFor(Duration.ofMillis(100));
+        }
+
+        assertThat(closed).isDone();
+    }
+
+    /** Stalls the links from now on, and delays them afterwards. The links of {@code far} take 50 ms longer. */
+    private static void delay(Cluster cluster, long far, long nearStallMillis, long farStallMillis,
+            long delayMillis) {
+        EventLoop link = cluster.loops.loop("link", thrown -> {
+            throw new AssertionError(thrown);
+        });
+        long begunNanos = cluster.loops.clock().nanos();
+        cluster.courier = (parcel, deliver, lose) -> {
+            boolean isFar = parcel.from() == far || parcel.to() == far;
+            long stallNanos = Duration.ofMillis(isFar ? farStallMillis : nearStallMillis).toNanos()
+                    - (cluster.loops.clock().nanos() - begunNanos);
+            link.schedule(deliver, Math.max(stallNanos,
+                    Duration.ofMillis(delayMillis + (isFar ? 50 : 0)).toNanos()));
+        };
     }
 
     @Test

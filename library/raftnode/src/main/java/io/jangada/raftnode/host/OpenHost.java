@@ -83,8 +83,6 @@ public final class OpenHost {
     /** The memory that the host keeps from compacted logs, to reuse it for growing ones. */
     private static final long SLAB_BYTES_MAX = Math.min(64 << 20,
             Runtime.getRuntime().maxMemory() / 16);
-    /** A round trip around the world takes less. */
-    private static final long ROUND_TRIP_NANOS_MAX = Duration.ofMillis(400).toNanos();
 
     /** The memory for the logs of all groups. */
     private static final long LOGS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
@@ -349,19 +347,10 @@ public final class OpenHost {
             return closed;
         }
         nodeLoop.execute(balancer::close);
+        var late = new LateProposals(this, this::stopAll);
         CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, groups.handOvers())
-                .whenComplete((ignored, failure) -> stopAfterLastProposals());
+                .whenComplete((ignored, failure) -> late.await());
         return closed;
-    }
-
-    /* A distant follower forwards proposals to this host until it hears of the next leader. Their outcome would be unknown if the host
-     * stopped now. So the host stays for a round trip, and passes them on. */
-    private void stopAfterLastProposals() {
-        if (groups.all().stream().anyMatch(node -> node.leadership.handOver().expectsProposals())) {
-            nodeLoop.schedule(this::stopAll, ROUND_TRIP_NANOS_MAX);
-        } else {
-            stopAll();
-        }
     }
 
     private void stopAll() {

@@ -15,34 +15,43 @@ import org.jspecify.annotations.Nullable;
  * timeouts. So members that stop together do not wait for each other. Belongs to the node loop.
  */
 public final class HandOver {
+    /** A round trip around the world takes less. */
+    public static final Duration ROUND_TRIP_MAX = Duration.ofMillis(400);
+
     private static final Logger LOGGER = System.getLogger(HandOver.class.getName());
     private static final long FORWARDING_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Group group;
     private final Consumer<GroupEffect> effects;
     private final NextLeader next;
-    private @Nullable CompletableFuture<Void> open;
+    /** The node loop writes it; any thread reads it. */
+    private volatile @Nullable CompletableFuture<Void> open;
     private long target;
     private long deadlineTick;
-    /** Until then, the followers count as forwarding proposals. The network's threads write it; any thread reads it. */
-    private volatile long forwardingEndNanos;
+    /** When the last forwarded proposal arrived. The network's threads write it; any thread reads it. */
+    private volatile long arrivalNanos;
 
     HandOver(Group group, Consumer<GroupEffect> effects, NextLeader next) {
         this.group = group;
         this.effects = effects;
         this.next = next;
-        forwardingEndNanos = group.nanos();
+        arrivalNanos = group.nanos() - FORWARDING_NANOS;
     }
 
     /** Records that a follower has forwarded a proposal to this member. Any thread. */
     public void proposalArrived() {
-        forwardingEndNanos = group.nanos() + FORWARDING_NANOS;
+        arrivalNanos = group.nanos();
     }
 
-    /** Whether this member has a successor, but proposals are likely to come from followers that have not heard of it. Any thread. */
+    /**
+     * Whether proposals are likely to come from followers that have not heard of the next leader. A member that still leads expects them only
+     * during a hand-over, and while they keep arriving: silent followers would elect no successor. Any thread.
+     */
     public boolean expectsProposals() {
-        return !group.isStopped() && !group.leads() && group.status().leader() != 0
-                && forwardingEndNanos - group.nanos() > 0;
+        long quietNanos = group.nanos() - arrivalNanos;
+        return !group.isStopped() && (group.leads()
+                ? open != null && quietNanos < ROUND_TRIP_MAX.toNanos()
+                : quietNanos < FORWARDING_NANOS);
     }
 
     /** Begins a hand-over, unless one is in progress. At its end, {@code result} is false if this member leads and no other member could. */

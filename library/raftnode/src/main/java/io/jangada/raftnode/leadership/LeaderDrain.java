@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 public final class LeaderDrain {
     private static final int OPEN_MAX = 256;
     private static final long GROUP_NANOS_MAX = Duration.ofSeconds(1).toNanos();
-    private static final long HOST_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+    /** The time for all hand-overs of a host. */
+    public static final long HOST_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
     private final EventLoop nodeLoop;
     private final Iterator<Supplier<CompletableFuture<Void>>> waiting;
