@@ -132,7 +132,7 @@ public final class VotingRight {
         startIndex = membership.get().index();
         isShortfallKnown = losses.has(group);
         hasRecovered = losses.hasRecovered(group);
-        if (isShortfallKnown) {
+        if (isShortfallKnown && !isLeftBehind()) {
             logLoss("the data directory records a loss that covers this group");
         }
     }
