@@ -29,6 +29,7 @@ import io.jangada.server.internal.scheduler.Load;
 import io.jangada.server.internal.scheduler.Turn;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -210,6 +211,20 @@ class ScheduledWritesTest {
                 .isEqualTo(capacity / 256);
         assertThat(WriteCost.ofReturned(4_096, 0).amountInFlight(100, capacity))
                 .isEqualTo(capacity / 32);
+    }
+
+    @Test
+    void countsAndNestedOperationsOfALongTransactionCountInFlight() {
+        long capacity = 16 << 20;
+        RequestOp count = RequestOp.newBuilder().setRequestRange(prefix("k").setCountOnly(true))
+                .build();
+        TxnRequest counts = TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(128, count))
+                .build();
+        TxnRequest nested = TxnRequest.newBuilder()
+                .addFailure(RequestOp.newBuilder().setRequestTxn(counts)).build();
+
+        assertThat(capacity / WriteCost.of(counts).amountInFlight(100, capacity)).isEqualTo(6);
+        assertThat(capacity / WriteCost.of(nested).amountInFlight(100, capacity)).isEqualTo(6);
     }
 
     @Test

@@ -33,8 +33,9 @@ public final class RevocationAdmission {
 
     /** The cost of revoking {@code lease}. It is at most half a lane, so that other writes get in between the entries of a long revocation. */
     public static WriteCost cost(ReadView view, long lease) {
-        int keysMax = (int) (WriteCost.LANE_ROWS / 2 / WriteCost.ofDeleted(1).rows());
-        return WriteCost.ofDeleted(keyCount(view, lease, keysMax));
+        int keysMax = (int) (WriteCost.SCANNED_ROWS_MAX / 2 / WriteCost.ofDeleted(1).rows());
+        long rows = WriteCost.ofDeleted(keyCount(view, lease, keysMax)).rows();
+        return new WriteCost(Math.min(rows, WriteCost.LANE_ROWS / 2), rows, 0);
     }
 
     /** The number of keys of {@code lease}, but at most {@code countMax}. */

@@ -12,7 +12,7 @@ import java.util.List;
  * An estimate of what a write costs besides the bytes of its request. It decides only how long the write waits. Immutable.
  *
  * @param rows the time to apply the write, as the number of rows that a scan reads in that time
- * @param scannedRows the part of {@code rows} that comes from stored data, and not from the request
+ * @param scannedRows the work that comes from stored data, and not from the request, in the same unit
  * @param responseBytes the memory for the response, as {@link Allowance} estimates it
  */
 public record WriteCost(long rows, long scannedRows, long responseBytes) {

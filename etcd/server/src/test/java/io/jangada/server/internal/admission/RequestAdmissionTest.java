@@ -7,6 +7,8 @@ import static io.jangada.server.apply.AppliedLog.publish;
 import static io.jangada.server.apply.AppliedLog.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
@@ -45,6 +47,23 @@ class RequestAdmissionTest {
             log.accept(AppliedLog.put("k".repeat(10_000), 0, 0));
             log.accept(publish(2, 60_000));
             assertThat(admits(log, DELETION)).isEqualTo(admits);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"512, 32", "4096, 4", "10000, 2"})
+    void revocationsInFlightCountByTheirKeys(int keyCount, int inFlightCount) {
+        long capacity = 16 << 20;
+        try (AppliedLog log = new AppliedLog(3)) {
+            log.accept(InternalRaftRequest.newBuilder()
+                    .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60)));
+            log.fill(keyCount, 1, 7);
+            try (ReadView view = log.store().view()) {
+                WriteCost cost = RevocationAdmission.cost(view, 7);
+
+                assertThat(cost.amountInFlight(10, capacity)).isEqualTo(capacity / inFlightCount);
+                assertThat(cost.amount(10, capacity)).isEqualTo(capacity / 2);
+            }
         }
     }
 

@@ -46,6 +46,17 @@ class SchedulerTest {
     }
 
     @Test
+    void finishedWriteDoesNotShrinkAgain() {
+        Ticket ticket = ask("a/1", Lane.SMALL_WRITES, 1_000);
+        turns.getFirst().proposed(100);
+        endAll();
+
+        ticket.shrinkWrites();
+
+        assertThat(load(Lane.SMALL_WRITES).used()).isZero();
+    }
+
+    @Test
     void frozenConnectionAndFrozenClientKeepOnlyTheirShares() {
         for (int i = 0; i < 100; i++) {
             ask("a/" + i / 10, Lane.LARGE_RESPONSES, MIB);
