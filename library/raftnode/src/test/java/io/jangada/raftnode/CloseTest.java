@@ -77,6 +77,26 @@ class CloseTest {
     }
 
     @Test
+    void successorThatClosesTooDoesNotHandTheGroupBack() throws IOException {
+        Cluster cluster = Cluster.of(5);
+        assertThat(cluster.awaitLeader()).isEqualTo(1);
+        delay(cluster, 0, 0, 0, 25);
+        List<CompletableFuture<ProposalResult<Integer>>> results = new ArrayList<>();
+
+        for (int millis = 0; millis < 4_000; millis += 10) {
+            if (millis == 1_000 || millis == 1_300) {
+                var unusedEnd = cluster.running(cluster.node(5).status().leader()).host()
+                        .closeAsync();
+            }
+            results.add(cluster.node(5).propose(Journal.line("more")));
+            cluster.loops.runFor(Duration.ofMillis(10));
+        }
+
+        assertThat(results).map(cluster::result)
+                .filteredOn(ProposalResult.Unknown.class::isInstance).isEmpty();
+    }
+
+    @Test
     void followerThatNeverHearsOfTheCloseDoesNotPreventIt() throws IOException {
         Cluster cluster = Cluster.of(3, group -> group.electionTimeoutTicks(100));
         long leader = cluster.awaitLeader();

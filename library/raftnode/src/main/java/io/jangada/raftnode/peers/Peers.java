@@ -9,6 +9,7 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.peers.AddressBook.Age;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
@@ -91,6 +92,8 @@ public final class Peers {
     private volatile View view = new View(List.of(), List.of(), Set.of(), Set.of(), false);
     /** Written by the node loop, read by all. */
     private volatile Stalls ownStalls = Stalls.NONE;
+    /** Written by the node loop, read by any thread. */
+    private volatile boolean isLeaving;
 
     public Peers(long memberId, Network network, AddressBook book, Clock clock) {
         this.memberId = memberId;
@@ -154,7 +157,7 @@ public final class Peers {
     /** The last known stalls of a peer, or of this host. */
     public Stalls stalls(long id) {
         if (id == memberId) {
-            return ownStalls;
+            return isLeaving ? new Stalls(ownStalls.disk(), true, GroupSet.NONE) : ownStalls;
         }
         Introduction last = introduction(id);
         return last == null ? Stalls.NONE : last.stalls();
@@ -162,6 +165,11 @@ public final class Peers {
 
     public void ownStalls(Stalls now) {
         ownStalls = now;
+    }
+
+    /** From now on, this host counts as one that applies nothing. So peers give it no leadership, but still count its votes. */
+    public void leave() {
+        isLeaving = true;
     }
 
     /** Notes where a peer says that it listens. If it is a new stranger and there is room, connects to it. Node loop. */
