@@ -332,7 +332,8 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Stops all groups, and closes the files and the network. First, for at most 1 s, it hands over the groups that this member leads.
      * With more than 256 such groups, that may take 3 s. If followers were forwarding proposals, it passes on late ones for another 0.4 s,
-     * or for longer while they keep arriving or a follower lags. Both steps together take at most 3.5 s.
+     * or for longer if they keep arriving during a transfer, or a follower does not respond after it.
+     * Both steps together take at most 3.5 s.
      * It waits for a batch that a state machine is applying, and returns after at most 5 s. Idempotent.
      *
      * <p>On one of the host's own loops, this method does not wait, since closing needs that loop. Observers, state machines and the

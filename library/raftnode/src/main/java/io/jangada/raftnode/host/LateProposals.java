@@ -36,10 +36,7 @@ final class LateProposals {
                 .filter(node -> node.leadership.handOver().expectsProposals()).toList();
         if (expecting.isEmpty()) {
             stop.run();
-            return;
-        }
-        host.nodeLoop.execute(this::declineLeadership);
-        if (!hasTime()) {
+        } else if (!hasTime()) {
             afterRoundTrip(stop);
         } else if (expecting.stream().anyMatch(node -> node.group.leads())) {
             afterRoundTrip(this::await);
@@ -48,11 +45,6 @@ final class LateProposals {
             var unusedEnd = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                     .thenRun(() -> pinged(answers));
         }
-    }
-
-    private void declineLeadership() {
-        host.peers.leave();
-        host.introductions.announce();
     }
 
     /* Only the response's arrival matters. Released hosts answer this request too, and it changes nothing. */

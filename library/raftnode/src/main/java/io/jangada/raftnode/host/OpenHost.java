@@ -346,11 +346,17 @@ public final class OpenHost {
         if (!closing.compareAndSet(false, true)) {
             return closed;
         }
-        nodeLoop.execute(balancer::close);
+        nodeLoop.execute(this::declineLeadership);
         var late = new LateProposals(this, this::stopAll);
         CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, groups.handOvers())
                 .whenComplete((ignored, failure) -> late.await());
         return closed;
+    }
+
+    private void declineLeadership() {
+        balancer.close();
+        peers.leave();
+        introductions.announce();
     }
 
     private void stopAll() {
