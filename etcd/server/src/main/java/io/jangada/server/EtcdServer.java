@@ -4,7 +4,8 @@ package io.jangada.server;
 import io.jangada.network.Network;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
-import io.jangada.server.internal.lifecycle.RunningServer;
+import io.jangada.server.internal.lifecycle.AssembledMember;
+import io.jangada.server.internal.lifecycle.RealPlatform;
 import io.jangada.server.internal.lifecycle.StopExceptions;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.Sampler;
@@ -17,13 +18,13 @@ import java.util.function.UnaryOperator;
 
 /** A running member: consensus, store and API in this process. docs/library/embedding-server.md shows its use. Thread-safe. */
 public final class EtcdServer implements AutoCloseable {
-    private final RunningServer running;
+    private final AssembledMember running;
 
     private EtcdServer(ServerConfig config, ServerOptions options, UnaryOperator<Network> wires,
             Sampler sampler) throws StartException {
-        running = new RunningServer(config, options,
+        running = new AssembledMember(config, options, new RealPlatform(config, wires),
                 new StopExceptions(RebuildNeededException::new, DiskFailedException::of));
-        running.start(wires, sampler);
+        running.start(sampler);
     }
 
     /**
@@ -131,11 +132,11 @@ public final class EtcdServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        running.close();
+        running.stop().join();
     }
 
     /** Like {@link #close}, but open requests fail at once. Their clients cannot tell whether a write has taken effect. */
     public void closeNow() {
-        running.closeNow();
+        running.stopNow().join();
     }
 }

@@ -10,11 +10,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +44,9 @@ public final class Passwords implements AutoCloseable {
 
     private final int cost;
     private final LongSupplier clockNanos;
-    private final ThreadPoolExecutor threads;
+    private final Executor threads;
+    private final Runnable endThreads;
+    private final RandomGenerator salts;
     private final BCrypt.Hasher hasher;
     private final ByteString unknownUserHash;
     private final KnownPasswords known = new KnownPasswords();
@@ -72,17 +76,42 @@ public final class Passwords implements AutoCloseable {
      * @param clockNanos a clock that never goes back
      */
     public Passwords(int cost, LongSupplier clockNanos) {
+        this(cost, clockNanos, newThreads());
+    }
+
+    private Passwords(int cost, LongSupplier clockNanos, ThreadPoolExecutor own) {
+        this(cost, clockNanos, own, new SecureRandom(), own::shutdownNow);
+    }
+
+    /**
+     * Works on the caller's {@code threads}, which {@link #close} leaves running.
+     *
+     * @param salts must be unpredictable, and safe to use on all of the threads
+     */
+    public Passwords(int cost, LongSupplier clockNanos, Executor threads, RandomGenerator salts) {
+        this(cost, clockNanos, threads, salts, () -> {});
+    }
+
+    private Passwords(int cost, LongSupplier clockNanos, Executor threads, RandomGenerator salts,
+            Runnable endThreads) {
         this.cost = cost < COST_MIN || cost > COST_MAX ? COST_DEFAULT : cost;
         this.clockNanos = clockNanos;
-        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        this.threads = new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(WAITING_MAX),
-                Thread.ofPlatform().daemon().name("bcrypt-", 0).factory());
-        threads.allowCoreThreadTimeOut(true);
-        this.hasher = BCrypt.with(BCrypt.Version.VERSION_2A, new SecureRandom(),
+        this.threads = threads;
+        this.salts = salts;
+        this.endThreads = endThreads;
+        this.hasher = BCrypt.with(BCrypt.Version.VERSION_2A,
                 LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A));
         this.unknownUserHash = ByteString.copyFromUtf8(
                 "$2a$" + (this.cost < 10 ? "0" : "") + this.cost + "$" + "x".repeat(53));
+    }
+
+    private static ThreadPoolExecutor newThreads() {
+        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(WAITING_MAX),
+                Thread.ofPlatform().daemon().name("bcrypt-", 0).factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** Whether the password is short enough for bcrypt. */
@@ -107,8 +136,14 @@ public final class Passwords implements AutoCloseable {
      */
     public boolean hash(String password, Consumer<String> answer, Runnable failed) {
         return execute(() -> answer.accept(new String(
-                hasher.hash(cost, password.getBytes(StandardCharsets.UTF_8)),
+                hasher.hash(cost, newSalt(), password.getBytes(StandardCharsets.UTF_8)),
                 StandardCharsets.UTF_8)), failed);
+    }
+
+    private byte[] newSalt() {
+        byte[] salt = new byte[BCrypt.SALT_LENGTH];
+        salts.nextBytes(salt);
+        return salt;
     }
 
     /**
@@ -213,6 +248,6 @@ public final class Passwords implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        endThreads.run();
     }
 }

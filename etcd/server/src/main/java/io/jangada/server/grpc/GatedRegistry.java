@@ -15,12 +15,13 @@ import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ public final class GatedRegistry extends HandlerRegistry {
     };
 
     /** Actions that run when the registry opens. */
-    private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> waiting = Collections.synchronizedSet(new LinkedHashSet<>());
     /** Written once by the starting thread; read by the Netty loops. */
     private volatile boolean isOpen;
     /** Written once by the starting thread, before {@link #methods}; read by the Netty loops. */
@@ -90,7 +91,7 @@ public final class GatedRegistry extends HandlerRegistry {
         this.services = List.copyOf(definitions);
         methods = Map.copyOf(all);
         isOpen = true;
-        waiting.forEach(this::run);
+        List.copyOf(waiting).forEach(this::run);
     }
 
     /** Whether the methods are served. */

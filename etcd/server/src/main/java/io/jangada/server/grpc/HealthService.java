@@ -12,7 +12,7 @@ import io.jangada.api.health.HealthListRequest;
 import io.jangada.api.health.HealthListResponse;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.server.member.LocalMember;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,7 +22,7 @@ import java.util.Set;
  */
 public final class HealthService extends HealthGrpc.HealthImplBase {
     private final LocalMember member;
-    private final Set<ServerCallStreamObserver<HealthCheckResponse>> watchers = new HashSet<>();
+    private final Set<ServerCallStreamObserver<HealthCheckResponse>> watchers = new LinkedHashSet<>();
     private ServingStatus last = ServingStatus.UNKNOWN;
 
     /** Serves {@code member}. */

@@ -7,7 +7,7 @@ import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.compat.Placeholders;
 import io.jangada.server.member.LocalMember;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +17,7 @@ public final class LongRanges implements AutoCloseable {
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final AnswerStream.Source streams;
-    private final Set<PartedAnswer<?>> open = new HashSet<>();
+    private final Set<PartedAnswer<?>> open = new LinkedHashSet<>();
     private boolean isClosed;
 
     /** Long ranges for calls that come through a member's client port. */

@@ -159,11 +159,22 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
         return HttpListener.bind(loops, type, address, limit, new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                channel.pipeline()
-                        .addLast(opening(context -> server(context.channel(), served, config)
-                                .addTo(context.pipeline())));
+                serve(channel, served, config);
             }
         });
+    }
+
+    /** Serves a connection that the caller has accepted, as {@link #listen} would. Closes it if the limit refuses it. On its loop. */
+    public void accept(Channel connection, ServerConfig config,
+            ServerStreamTracer.Factory tracers) {
+        if (limit.admit(connection)) {
+            serve(connection, new Services(services, tracers), config);
+        }
+    }
+
+    private void serve(Channel channel, Services served, ServerConfig config) {
+        channel.pipeline().addLast(
+                opening(context -> server(channel, served, config).addTo(context.pipeline())));
     }
 
     private Http2Server server(Channel channel, Services served, ServerConfig config) {

@@ -3,9 +3,11 @@ package io.jangada.server.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -17,7 +19,8 @@ public final class ConnectionLimit {
 
     private final int max;
     private final Consumer<Channel> admitted;
-    private final Set<Channel> open = ConcurrentHashMap.newKeySet();
+    /** In the order of arrival, so that a simulated stop is reproducible. */
+    private final Set<Channel> open = Collections.synchronizedSet(new LinkedHashSet<>());
     private final AtomicBoolean leaving = new AtomicBoolean();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
@@ -51,7 +54,7 @@ public final class ConnectionLimit {
     public void leave() {
         if (!leaving.getAndSet(true)) {
             var ignored = CompletableFuture
-                    .allOf(open.stream().map(ConnectionDrain::begin)
+                    .allOf(List.copyOf(open).stream().map(ConnectionDrain::begin)
                             .toArray(CompletableFuture<?>[]::new))
                     .thenRun(() -> drained.complete(null));
         }
@@ -67,7 +70,7 @@ public final class ConnectionLimit {
      * instead, they would look cancelled, and etcd's client would end its watchers.
      */
     public void cutOff() {
-        open.forEach(connection -> connection.eventLoop().execute(() -> close(connection)));
+        List.copyOf(open).forEach(connection -> connection.eventLoop().execute(() -> close(connection)));
     }
 
     private static void close(Channel connection) {

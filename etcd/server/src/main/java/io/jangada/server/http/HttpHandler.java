@@ -50,7 +50,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     private long undecodedBytes;
     /** The codec's line buffer never shrinks, so the longest headers count until the connection closes. */
     private long undecodedBytesMax;
-    private long idleSinceNanos = System.nanoTime();
+    private long idleSinceNanos;
 
     /** The handler for the connection of {@code bytes}. */
     HttpHandler(HttpPipeline http, HttpBytes bytes) {
@@ -61,6 +61,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
+        idleSinceNanos = nowNanos();
         bytes.onRead(this::countUndecoded);
     }
 
@@ -79,8 +80,12 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     /** How long the connection has been waiting for its next request; empty during a request. */
     OptionalLong idleNanos() {
         return current == null
-                ? OptionalLong.of(System.nanoTime() - idleSinceNanos)
+                ? OptionalLong.of(nowNanos() - idleSinceNanos)
                 : OptionalLong.empty();
+    }
+
+    private long nowNanos() {
+        return context().executor().ticker().nanoTime();
     }
 
     private boolean takesMessages() {
@@ -187,7 +192,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
             var ignored = context().close();
         } else {
             current = null;
-            idleSinceNanos = System.nanoTime();
+            idleSinceNanos = nowNanos();
             if (!context().channel().config().isAutoRead()) {
                 exchange.later(this::resume); // Otherwise a hundred requests that arrive at once would nest a hundred calls.
             }

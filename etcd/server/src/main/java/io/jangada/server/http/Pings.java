@@ -12,6 +12,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -27,9 +28,10 @@ final class Pings extends IdleStateHandler {
 
     private final Http2ConnectionHandler codec;
     private final Times times;
+    private final Ticker ticker;
     /** The bytes written since the client's last ping, without acknowledgements. */
     private long otherBytes;
-    private long lastPingNanos = System.nanoTime();
+    private long lastPingNanos;
     private int earlyPings;
     private long reads;
 
@@ -42,15 +44,17 @@ final class Pings extends IdleStateHandler {
      */
     record Times(Duration gapMin, Duration interval, Duration timeout) {}
 
-    private Pings(Http2ConnectionHandler codec, Times times) {
+    private Pings(Http2ConnectionHandler codec, Times times, Ticker ticker) {
         super(times.interval.toMillis(), 0, 0, TimeUnit.MILLISECONDS);
         this.codec = codec;
         this.times = times;
+        this.ticker = ticker;
+        lastPingNanos = ticker.nanoTime();
     }
 
     /** Adds the keep-alive before {@code next}, which is the context of the {@link JoinedWrites} of {@code codec}. */
     static void addBefore(ChannelHandlerContext next, Http2ConnectionHandler codec, Times times) {
-        Pings pings = new Pings(codec, times);
+        Pings pings = new Pings(codec, times, next.executor().ticker());
         next.pipeline().addBefore(next.name(), null, pings);
         codec.decoder()
                 .frameListener(new Http2FrameListenerDecorator(codec.decoder().frameListener()) {
@@ -63,7 +67,7 @@ final class Pings extends IdleStateHandler {
     }
 
     private void countPing() throws Http2Exception {
-        long nowNanos = System.nanoTime();
+        long nowNanos = ticker.nanoTime();
         if (otherBytes > 0) {
             otherBytes = 0;
             earlyPings = 0;

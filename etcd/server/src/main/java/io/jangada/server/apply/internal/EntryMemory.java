@@ -22,9 +22,14 @@ public final class EntryMemory {
 
     private EntryMemory() {}
 
-    /** The memory of a member in this process: half of the heap beyond its fixed part, but at least a sixth of the heap. */
+    /** The memory of a member in this process. */
     public static long ofProcess() {
-        long heapBytes = Runtime.getRuntime().maxMemory();
+        return ofHeap(Sizes.ofProcess());
+    }
+
+    /** The memory of a member with {@code sizes}: half of the heap beyond its fixed part, but at least a sixth of the heap. */
+    public static long ofHeap(Sizes sizes) {
+        long heapBytes = sizes.heapBytes();
         return Math.min(BYTES_MAX,
                 Math.max(heapBytes / 6, (heapBytes - Sizes.FIXED_HEAP_BYTES) / 2));
     }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -60,9 +61,9 @@ public final class DataDirectory implements AutoCloseable {
      */
     public record Identity(long clusterId, long memberId, Map<Long, List<String>> peerUrls,
             Map<Long, String> names, Origin origin, boolean isForcing) {
-        /** Copies the maps. */
+        /** Copies the maps. The members have the same order in every process. */
         public Identity {
-            peerUrls = Map.copyOf(peerUrls);
+            peerUrls = Collections.unmodifiableMap(new TreeMap<>(peerUrls));
             names = Map.copyOf(names);
         }
 

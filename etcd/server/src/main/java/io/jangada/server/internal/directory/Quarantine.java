@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  * UNPROVEN                                                            NONE, once the hash equals the others'
  * </pre>
  */
-public final class Quarantine {
+public final class Quarantine implements RebuildSteps {
     private static final Logger LOGGER = Loggers.named("Quarantine");
     private static final String FILE = "rebuild";
 
@@ -92,22 +92,17 @@ public final class Quarantine {
         }
     }
 
-    /** Whether the state has replaced one that was set aside. */
-    public boolean isStateReplaced() {
-        return step != Step.NONE;
-    }
-
-    /** The recorded step. */
+    @Override
     public Step step() {
         return step;
     }
 
-    /** The peer URLs of the members to ask, by ID; empty in the step NONE. */
+    @Override
     public Map<Long, List<String>> peerUrls() {
         return peerUrls;
     }
 
-    /** Records {@code next}, and the peer URLs of the members to ask. */
+    @Override
     public synchronized void record(Step next, Map<Long, List<String>> urls) throws IOException {
         StringBuilder text = new StringBuilder(next.line).append('\n');
         new TreeMap<>(urls).forEach((id, own) -> text.append(Long.toHexString(id)).append(' ')
@@ -117,7 +112,7 @@ public final class Quarantine {
         step = next;
     }
 
-    /** The data that was set aside is replaced. */
+    @Override
     public synchronized void end() throws IOException {
         step = Step.NONE;
         peerUrls = Map.of();
@@ -139,7 +134,7 @@ public final class Quarantine {
         }
     }
 
-    /** Sets the state aside at once. It must not be open. */
+    @Override
     public void setStateAside(Map<Long, List<String>> urls) throws IOException {
         setAside("db");
         LOGGER.warn("the state is set aside and will be rebuilt from snapshots and log, here or on"

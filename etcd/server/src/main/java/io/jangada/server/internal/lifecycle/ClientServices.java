@@ -4,7 +4,6 @@ package io.jangada.server.internal.lifecycle;
 import io.grpc.BindableService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.jangada.mvcc.WatchHub;
-import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthStore;
@@ -47,9 +46,7 @@ import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.Traces;
 import io.jangada.server.watch.WatchService;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -88,20 +85,19 @@ final class ClientServices implements AutoCloseable {
             Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy) {}
 
     /** The services of a member. {@code hub} runs on the watch loop. */
-    ClientServices(Parts parts, WatchHub hub, ServerThreads threads) {
-        Clock clock = threads.clock();
+    ClientServices(Parts parts, WatchHub hub, ServerThreads threads, Platform platform) {
         LocalMember member = parts.member();
         AuthStore auth = parts.auth();
         ServerConfig config = member.config();
-        passwords = new Passwords(config.auth().bcryptCost(), clock::nanos);
+        passwords = platform.workers().newPasswords(config.auth().bcryptCost());
         snapshots = new SnapshotStreams(member);
         Authentication authentication = new Authentication(member, auth, passwords,
                 parts.tokens());
         Quota quota = new Quota(member);
-        LeaseService lease = new LeaseService(member, quota, new SecureRandom(),
+        LeaseService lease = new LeaseService(member, quota, platform.newRandom(),
                 parts.leader());
         ranges = new LongRanges();
-        space = SpaceService.start(member, new SecureRandom());
+        space = SpaceService.start(member, platform.newRandom());
         access = new AccessGuard(auth, member.store(), parts.tokens(),
                 member::readIndex,
                 config.tls().users() == TlsConfig.CertificateUse.USER
@@ -116,7 +112,7 @@ final class ClientServices implements AutoCloseable {
         services = List.of(kv, lease, watch,
                 new AuthService(member, auth, passwords, authentication),
                 new LockService(queues), new ElectionService(queues),
-                new ClusterService(member, InstantSource.system(), parts.leader()),
+                new ClusterService(member, platform.wallClock(), parts.leader()),
                 new MaintenanceService(member, snapshots,
                         parts.corruption()::hashBeforeCompaction),
                 new HealthService(member), new StandbyService(member, auth),

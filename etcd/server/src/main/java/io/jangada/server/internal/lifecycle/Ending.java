@@ -10,7 +10,9 @@ import io.jangada.server.internal.StartErrors;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -24,9 +26,9 @@ final class Ending {
         RUNNING, STOPPED, FAILED, TO_REBUILD
     }
 
-    private final String name;
+    private final Executor stopper;
     private final StopExceptions exceptions;
-    private final Runnable release;
+    private final Supplier<CompletableFuture<Void>> release;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final AtomicReference<State> state = new AtomicReference<>(State.RUNNING);
@@ -34,11 +36,11 @@ final class Ending {
     /**
      * The end of a running member.
      *
-     * @param name of the member
-     * @param release frees everything that the member uses; runs on its own thread
+     * @param stopper runs {@code release}, apart from the member's loops
+     * @param release frees everything that the member uses
      */
-    Ending(String name, StopExceptions exceptions, Runnable release) {
-        this.name = name;
+    Ending(Executor stopper, StopExceptions exceptions, Supplier<CompletableFuture<Void>> release) {
+        this.stopper = stopper;
         this.exceptions = exceptions;
         this.release = release;
     }
@@ -141,9 +143,8 @@ final class Ending {
     }
 
     private void releaseThen(Runnable then) {
-        Thread.ofPlatform().name("stop-" + name).start(() -> {
-            release.run();
-            then.run();
+        stopper.execute(() -> {
+            release.get().thenRun(then).getNow(null); // Rethrows a failure of the release.
         });
     }
 }

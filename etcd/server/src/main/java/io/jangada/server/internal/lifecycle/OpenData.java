@@ -3,15 +3,9 @@ package io.jangada.server.internal.lifecycle;
 
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
-import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.mvcc.rocksdb.RocksLimits;
-import io.jangada.network.Network;
-import io.jangada.network.tcp.TcpIdentity;
-import io.jangada.network.tcp.TcpInquiry;
-import io.jangada.network.tcp.TcpLimits;
-import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.network.tcp.TcpOptions;
 import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
@@ -19,43 +13,28 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.TimedMachine;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.config.ServerUrl;
-import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.ScriptMessages;
 import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.directory.EmptyState;
 import io.jangada.server.internal.directory.Origin;
 import io.jangada.server.internal.directory.Quarantine;
+import io.jangada.server.internal.directory.RebuildSteps;
 import io.jangada.server.internal.directory.StoredMember;
-import io.jangada.server.internal.ports.Descriptors;
-import io.jangada.server.internal.ports.OriginKeeper;
-import io.jangada.server.internal.ports.PeerPort;
-import io.jangada.server.internal.restore.EtcdImport;
-import io.jangada.server.internal.restore.ForcedCluster;
 import io.jangada.server.metrics.TimedBackend;
 import io.jangada.wal.WalFormat;
 import io.jangada.wal.WalIdentity;
-import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /** The second step of a start: the data directory, the state and the log. For the starting thread, which it blocks. */
 final class OpenData {
-    private static final int QUOTA_STEPS = 32;
-    private static final long SIZE_STEP_BYTES_MIN = 4 << 10;
-
     private final SharedParts shared;
     private final ServerConfig config;
-    private final TcpInquiry inquiry;
-    private final DataDirectory data;
+    private final MemberHome home;
     private final DataDirectory.Identity identity;
-    private final Path directory;
-    private final Quarantine quarantine;
+    private final RebuildSteps quarantine;
     private final StateRepair repair;
     private final StateRoom room;
     private final MvccStore store;
@@ -63,20 +42,14 @@ final class OpenData {
     private final boolean beganEmpty;
     private final RaftHost host;
 
-    /**
-     * Opens the data. It first finishes an import, a forced cluster or a step of a rebuild, if one is due.
-     *
-     * @param wires wraps the network to the peers
-     */
-    OpenData(SharedParts shared, TcpOptions peerOptions, UnaryOperator<Network> wires)
-            throws StartException, IOException {
+    /** Opens the data. It first finishes an import, a forced cluster or a step of a rebuild, if one is due. */
+    OpenData(SharedParts shared, TcpOptions peerOptions) throws StartException, IOException {
         this.shared = shared;
         config = shared.config();
-        inquiry = new TcpInquiry(peerOptions, TcpLimits.DEFAULTS, shared.threads().peerRuntime());
-        data = openDirectory(shared, inquiry);
-        identity = data.identity();
-        directory = config.dataDir().resolve("member");
-        quarantine = new Quarantine(directory, config.walDir());
+        home = shared.teardown().ownData(shared.platform().openHome(peerOptions));
+        shared.teardown().endWith(home::awaitReleased);
+        quarantine = home.resume();
+        identity = home.identity();
         repair = new StateRepair(identity, config.corruption().rebuild(), quarantine,
                 shared.corruptGuard(), shared.ending());
         room = new StateRoom(
@@ -84,35 +57,21 @@ final class OpenData {
         store = openState();
         peerUrls = repair.peerUrls();
         beganEmpty = isEmpty();
-        host = openLog(wires.apply(network(peerOptions)));
-    }
-
-    private static DataDirectory openDirectory(SharedParts shared, TcpInquiry inquiry)
-            throws StartException, IOException {
-        ServerConfig config = shared.config();
-        EtcdImport.run(config);
-        DataDirectory.makeWalDirectory(config.walDir(), config.dataDir());
-        FirstStart first = new FirstStart(config, inquiry);
-        DataDirectory data = shared.teardown().ownData(DataDirectory.open(config.dataDir(), first));
-        ForcedCluster.resume(config, data);
-        return data;
+        host = openLog();
     }
 
     private MvccStore openState() throws StartException, IOException {
-        MvccStore state = shared.teardown().ownData(repair.open(corrupt -> {
-            RocksBackend database = RocksBackend.open(directory.resolve("db"), limits(config),
-                    corrupt, room, Applier::check);
-            shared.teardown().waitFor(database);
-            return new TimedBackend(database, shared.threads().clock(),
-                    shared.metrics().store()::committed);
-        }));
+        MvccStore state = shared.teardown().ownData(repair.open(
+                corrupt -> new TimedBackend(home.openState(corrupt, room), shared.threads().clock(),
+                        shared.metrics().store()::committed),
+                shared.platform().sizes().keyCacheBytes()));
         try {
             StoredMember.refuseIfRemoved(state, identity.memberId());
         } catch (StartException removed) {
             ScriptMessages.removed(identity.memberId());
             throw removed;
         }
-        EmptyState.begin(state, new FileDisk(), config.walDir(),
+        EmptyState.begin(state, home.disk(), config.walDir(),
                 new WalIdentity(identity.clusterId(), identity.memberId()),
                 quarantine.isStateReplaced());
         return state;
@@ -121,36 +80,18 @@ final class OpenData {
     private boolean isEmpty() throws IOException {
         try (ReadView view = store.view()) {
             return Applier.applied(view).index() == 0
-                    && WalFormat.oldest(new FileDisk(), config.walDir(),
+                    && WalFormat.oldest(home.disk(), config.walDir(),
                             new WalIdentity(identity.clusterId(), identity.memberId())).isEmpty();
         }
     }
 
-    /* Until an upgrade ends, the quota counts the size on disk. It is measured often enough for a small quota. */
-    private static RocksLimits limits(ServerConfig config) {
-        RocksLimits limits = Sizes.ofProcess().database()
-                .withOpenFilesMax(Descriptors.ofProcess().forTables());
-        return config.quotaBackendBytes() <= 0
-                ? limits
-                : limits.withSizeStepBytes(Math.clamp(
-                        config.quotaBackendBytes() / QUOTA_STEPS, SIZE_STEP_BYTES_MIN,
-                        limits.sizeStepBytes()));
-    }
-
-    private Network network(TcpOptions peerOptions) throws IOException {
-        return new TcpNetwork(new TcpIdentity(identity.clusterId(), identity.memberId()),
-                config.listenPeerUrls().stream().map(ServerUrl::address).toList(),
-                peerOptions.withAdmission(new PeerPort(new OriginKeeper(data, new SecureRandom()),
-                        identity.memberId(), shared.member())),
-                TcpLimits.DEFAULTS, shared.threads().peerRuntime());
-    }
-
-    private RaftHost openLog(Network network) throws StartException, IOException {
-        return shared.teardown().own(repair.open(RaftHost
-                .builder(identity.clusterId(), identity.memberId(), directory).network(network)
-                .walDirectory(config.walDir()).loops(shared.threads().loops())
+    private RaftHost openLog() throws StartException, IOException {
+        RaftHostBuilder builder = RaftHost
+                .builder(identity.clusterId(), identity.memberId(), config.dataDir().resolve("member"))
+                .walDirectory(config.walDir()).loops(shared.threads())
                 .metrics(shared.metrics().raft()).logDiskBytesMax(shared.options().walBytesMax())
-                .tracing(true).version(Applier.VERSION)));
+                .tracing(true).version(Applier.VERSION);
+        return shared.teardown().ownHost(repair.open(home.equip(builder, shared.member())));
     }
 
     /** Starts the Raft group, which applies the log to {@code machine}. */
@@ -188,11 +129,11 @@ final class OpenData {
 
     /** The current origin, which the member may have learned since its start. Any thread. */
     Origin origin() {
-        return data.identity().origin();
+        return home.identity().origin();
     }
 
-    TcpInquiry inquiry() {
-        return inquiry;
+    MemberHome home() {
+        return home;
     }
 
     StateRepair repair() {

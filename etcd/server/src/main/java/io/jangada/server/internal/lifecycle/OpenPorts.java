@@ -4,7 +4,6 @@ package io.jangada.server.internal.lifecycle;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.TlsConfig;
 import io.jangada.server.console.Console;
 import io.jangada.server.grpc.GatedRegistry;
@@ -12,7 +11,6 @@ import io.jangada.server.http.HttpSite;
 import io.jangada.server.http.LocalChannel;
 import io.jangada.server.internal.Loggers;
 import io.jangada.server.internal.ports.ClientPorts;
-import io.jangada.server.internal.ports.Listening;
 import io.jangada.server.internal.transport.ClientChannels;
 import io.jangada.server.metrics.ServerMetrics;
 import java.io.IOException;
@@ -30,7 +28,6 @@ record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Con
         ServerConfig config = shared.config();
         config.tlsNotes().forEach(Loggers.SERVER::warn);
         TlsContexts tls = shared.tls().clients().orElse(null);
-        checkPeerPorts(config);
 
         ServerMetrics metrics = shared.metrics();
         GatedRegistry registry = new GatedRegistry();
@@ -41,22 +38,9 @@ record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Con
         ClientChannels channels = new ClientChannels(shared.scheduler(), shared.auth(),
                 config.tls().users() == TlsConfig.CertificateUse.USER);
         ClientPorts clients = shared.teardown().own(new ClientPorts(config,
-                shared.threads().clientLoops(), registry, metrics.grpc(), site, tls, channels));
-        clients.open();
+                registry, metrics.grpc(), site, tls, channels));
+        shared.platform().listen(clients);
         shared.teardown().beginWith(clients::leave);
         return new OpenPorts(clients, registry, site, console, channels);
-    }
-
-    private static void checkPeerPorts(ServerConfig config) throws StartException {
-        for (ServerUrl url : config.listenPeerUrls()) {
-            try {
-                Listening at = Listening.at(url);
-                at.clear();
-                at.check();
-            } catch (IOException busy) {
-                throw new StartException("cannot listen on peer URL " + url + ": "
-                        + busy.getMessage(), busy);
-            }
-        }
     }
 }

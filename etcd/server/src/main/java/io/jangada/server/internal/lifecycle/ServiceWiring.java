@@ -11,7 +11,6 @@ import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.console.Console;
-import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.directory.Origin;
 import io.jangada.server.internal.health.Checkup;
 import io.jangada.server.internal.health.FormerPeers;
@@ -25,11 +24,8 @@ import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import io.jangada.server.trace.Traces;
-import java.security.SecureRandom;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** The fourth step of a start: the answers to other members' questions, and the parts of the clients' services. For the starting thread. */
@@ -46,7 +42,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
                 new ClusterChanges(member, host.network()::isConnected));
         Traces traces = new Traces();
         Timelines timelines = new Timelines(traces, member.node(), host::ask, member::name, loop,
-                shared.threads().clock(), new SecureRandom());
+                shared.threads().clock(), shared.platform().newRandom());
         LazyMember lazy = new LazyMember(member.node(), loop);
         Answerer answerer = new ServerQuestionHandler(member.node(), shared.threads().clock(), desk,
                 console.attach(member, host.network(), ServerQuestionHandler.SILENT));
@@ -77,7 +73,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
                 () -> Optional.of(group.data().origin()).filter(origin -> !origin.isUndecided())
                         .map(Origin::toString));
         shared.metrics().attachStandby(() -> StandbyFacts.lag(shared.standbyGuard().record(),
-                InstantSource.system().instant()));
+                shared.platform().wallClock().instant()));
         shared.metrics().attachLoad(shared.scheduler()::load);
         ports.console().showClients(reports::topJson);
         ports.console().showHealth(() -> checkup.latest().json());
@@ -85,14 +81,10 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         return reports;
     }
 
-    /* An inquiry blocks while it looks up a name, so it begins on a background thread. */
     private FormerPeers watchFormerPeers() {
         OpenData data = group.data();
         FormerPeers peers = new FormerPeers(group.member().loop(), data.identity().clusterId(),
-                data::origin,
-                address -> CompletableFuture.completedFuture(address).thenComposeAsync(
-                        at -> data.inquiry().askWithCredential(at, DataDirectory.GROUP),
-                        shared.threads().background()));
+                data::origin, data.home()::ask);
         peers.watch(initialAddresses());
         return peers;
     }

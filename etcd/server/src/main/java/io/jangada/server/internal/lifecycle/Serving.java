@@ -6,7 +6,6 @@ import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.http.WarmUp;
 import io.jangada.server.internal.Loggers;
 import io.jangada.server.internal.Readiness;
 import io.jangada.server.internal.ScriptMessages;
@@ -25,7 +24,7 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
     /** Begins, and does not wait for the other members. */
     void start() {
         if (group.member().node().status().confState().voters().size() != 1) {
-            WarmUp.run(); // Meanwhile, the member finds a leader. A single member does not wait for that.
+            shared.platform().warmUp(); // Meanwhile, the member finds a leader. A single member does not wait for that.
         }
         if (shared.config().corruption().initialCheck()) {
             group.corruption().checkInitially(group.member(), this::checked);
@@ -44,7 +43,7 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
 
     private void serve() {
         ClientServices services = shared.teardown()
-                .own(new ClientServices(parts, group.hub(), shared.threads()));
+                .own(new ClientServices(parts, group.hub(), shared.threads(), shared.platform()));
         shared.metrics().attach(group.hub(), services::watchStreamCount);
         shared.metrics().attach(services.services());
         openOnceCaughtUp(services);
@@ -87,7 +86,7 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
         updateAddresses();
         ports.registry().openGuarded(services.services(), services.guards()::around);
         ports.console().serve(services.access(), parts.peers());
-        new Publisher(group.member(), EntryMemory.ofProcess(), this::published).start();
+        new Publisher(group.member(), EntryMemory.ofHeap(shared.platform().sizes()), this::published).start();
     }
 
     private void published() {

@@ -5,7 +5,6 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
-import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.grpc.CorruptGuard;
 import io.jangada.server.internal.ports.MemberTls;
 import io.jangada.server.internal.scheduler.Capacities;
@@ -14,18 +13,18 @@ import io.jangada.server.internal.standby.StandbyGuard;
 import io.jangada.server.metrics.ServerMetrics;
 
 /** The parts that exist before a start opens any port or file, and that several of its steps need. */
-record SharedParts(ServerConfig config, ServerOptions options, ServerThreads threads,
+record SharedParts(ServerConfig config, ServerOptions options, Platform platform, ServerThreads threads,
         Teardown teardown, Ending ending, ServerMetrics metrics, MemberTls tls, AuthStore auth,
         CorruptGuard corruptGuard, StandbyGuard standbyGuard, CurrentMember member,
         Scheduler scheduler) {
 
-    static SharedParts of(ServerConfig config, ServerOptions options, Ending ending) {
+    static SharedParts of(ServerConfig config, ServerOptions options, Platform platform, Ending ending) {
         ServerMetrics metrics = new ServerMetrics(config.http().extensiveMetrics());
-        ServerThreads threads = new ServerThreads(config, ending::failed);
-        Scheduler scheduler = new Scheduler(new Capacities(Sizes.ofProcess(), config.limits()),
+        ServerThreads threads = new ServerThreads(config.name(), platform.workers(), ending::failed);
+        Scheduler scheduler = new Scheduler(new Capacities(platform.sizes(), config.limits()),
                 threads.clock()::nanos);
         tickLater(scheduler, threads.serverLoop());
-        return new SharedParts(config, options, threads, new Teardown(threads), ending, metrics,
+        return new SharedParts(config, options, platform, threads, new Teardown(platform.workers()), ending, metrics,
                 new MemberTls(config, threads.background()), new AuthStore(), new CorruptGuard(),
                 new StandbyGuard(), new CurrentMember(), scheduler);
     }

@@ -35,10 +35,10 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
         store.listen(shared.metrics().store().counting(hub));
         CorruptionChecker corruption = new CorruptionChecker(config.corruption(),
                 data.identity().memberId(), data::isUnproven, data.repair()::named);
-        AppliedEffects effects = new AppliedEffects(store, threads.loops()::applyLoop,
+        AppliedEffects effects = new AppliedEffects(store, threads::applyLoop,
                 config.compactionPace(), leases, corruption, shared.standbyGuard(),
                 shared.metrics().store(), threads.clock(),
-                new LargeEntries(EntryMemory.ofProcess(), data::mayStartOver));
+                new LargeEntries(EntryMemory.ofHeap(shared.platform().sizes()), data::mayStartOver));
         LocalMember member = startMember(shared, data, effects);
         StartedGroup group = new StartedGroup(data, member, hub, leases, corruption,
                 ClusterVersion.of(member, Applier.VERSION, data.host()::version));
@@ -74,7 +74,7 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
         MvccStore store = data.store();
         leases.start(member);
         effects.finish(store.compactRevision()); // The last stop may have interrupted a compaction.
-        threads.loops().applyLoop().ifPresent(apply -> apply.execute(() -> {
+        threads.applyLoop().ifPresent(apply -> apply.execute(() -> {
             store.countKeys(threads.background(), apply);
             store.countBytes(threads.background(), apply);
         }));

@@ -13,12 +13,12 @@ import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.server.StartException;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.UnknownVersionException;
-import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.grpc.CorruptGuard;
 import io.jangada.server.internal.Loggers;
 import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.directory.Quarantine;
 import io.jangada.server.internal.directory.Quarantine.Step;
+import io.jangada.server.internal.directory.RebuildSteps;
 import io.jangada.wal.WalCorruptException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +40,7 @@ final class StateRepair {
 
     private final DataDirectory.Identity identity;
     private final boolean rebuilds;
-    private final Quarantine quarantine;
+    private final RebuildSteps quarantine;
     private final CorruptGuard guard;
     private final Ending ending;
     /** Guarded by the lock. */
@@ -54,7 +54,7 @@ final class StateRepair {
      * @param rebuilds whether the member gets the other members' state after a CORRUPT alarm
      * @param guard stops the member from serving in the meantime
      */
-    StateRepair(DataDirectory.Identity identity, boolean rebuilds, Quarantine quarantine,
+    StateRepair(DataDirectory.Identity identity, boolean rebuilds, RebuildSteps quarantine,
             CorruptGuard guard, Ending ending) {
         this.identity = identity;
         this.rebuilds = rebuilds;
@@ -69,16 +69,16 @@ final class StateRepair {
      * @param backend opens the database, and reports damage to the consumer that it gets
      * @throws StartException if the state is damaged, and this member knows no other member
      */
-    MvccStore open(Function<Consumer<CorruptBackendException>, Backend> backend)
+    MvccStore open(Function<Consumer<CorruptBackendException>, Backend> backend, long keyCacheBytes)
             throws StartException, IOException {
         MvccStore opened;
         try {
-            opened = openOnce(backend);
+            opened = openOnce(backend, keyCacheBytes);
         } catch (CorruptBackendException damaged) {
             requireOthers(earlierPeerUrls(), damaged);
             LOGGER.error("the state cannot be read", damaged);
             quarantine.setStateAside(earlierPeerUrls());
-            opened = openOnce(backend);
+            opened = openOnce(backend, keyCacheBytes);
         }
         if (quarantine.step() == Step.REBUILDS
                 && storedPeerUrls(opened).containsKey(identity.memberId())) {
@@ -125,10 +125,10 @@ final class StateRepair {
     }
 
     private MvccStore openOnce(
-            Function<Consumer<CorruptBackendException>, Backend> backend) {
+            Function<Consumer<CorruptBackendException>, Backend> backend, long keyCacheBytes) {
         Backend rows = backend.apply(this::unreadable);
         try {
-            return MvccStore.open(rows, Sizes.ofProcess().keyCacheBytes());
+            return MvccStore.open(rows, keyCacheBytes);
         } catch (RuntimeException failed) {
             rows.close();
             throw failed;
@@ -146,7 +146,7 @@ final class StateRepair {
     }
 
     /** The newest list that has this member: the {@code stored} one, the one from before a rebuild, or the initial one. */
-    static Map<Long, List<String>> peerUrls(DataDirectory.Identity identity, Quarantine quarantine,
+    static Map<Long, List<String>> peerUrls(DataDirectory.Identity identity, RebuildSteps quarantine,
             Map<Long, List<String>> stored) {
         return Stream.of(stored, quarantine.peerUrls())
                 .filter(urls -> urls.containsKey(identity.memberId())).findFirst()

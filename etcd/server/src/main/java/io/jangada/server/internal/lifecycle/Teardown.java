@@ -1,12 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
-import io.jangada.mvcc.rocksdb.RocksBackend;
+import io.jangada.raftnode.RaftHost;
 import io.jangada.server.internal.Loggers;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
@@ -15,16 +16,24 @@ import org.slf4j.Logger;
  */
 final class Teardown {
     private static final Logger LOGGER = Loggers.SERVER;
-    private final ServerThreads threads;
-    private final List<AutoCloseable> opened = new ArrayList<>();
-    private final List<AutoCloseable> data = new ArrayList<>();
+
+    private final Workers workers;
+    private final Deque<Part> opened = new ArrayDeque<>();
+    private final Deque<Part> data = new ArrayDeque<>();
     private boolean closed;
+    /** The end of the latest {@link #run}. */
+    private CompletableFuture<Void> latest = done();
     /* The starting thread writes these two; the stopping thread reads them. */
     private volatile Runnable firstStep = () -> {};
-    private volatile @Nullable RocksBackend database;
+    private volatile Consumer<Duration> lastWait = max -> {};
 
-    Teardown(ServerThreads threads) {
-        this.threads = threads;
+    /** Something to close. The next part waits for the future. */
+    private interface Part {
+        CompletableFuture<Void> close() throws Exception;
+    }
+
+    Teardown(Workers workers) {
+        this.workers = workers;
     }
 
     /**
@@ -33,20 +42,34 @@ final class Teardown {
      * @throws IllegalStateException if the member has stopped meanwhile; the start must then end, and call {@link #run} again
      */
     synchronized <T extends AutoCloseable> T own(T part) {
-        return add(opened, part);
+        add(opened, atOnce(part));
+        return part;
+    }
+
+    /** Like {@link #own}, for the host, which needs its loops and its peers to close. */
+    synchronized RaftHost ownHost(RaftHost host) {
+        add(opened, () -> workers.close(host));
+        return host;
     }
 
     /** Like {@link #own}, for a part that must stay open until the member's threads have ended. */
     synchronized <T extends AutoCloseable> T ownData(T part) {
-        return add(data, part);
+        add(data, atOnce(part));
+        return part;
     }
 
-    private <T extends AutoCloseable> T add(List<AutoCloseable> parts, T part) {
-        parts.add(part);
+    private static Part atOnce(AutoCloseable part) {
+        return () -> {
+            part.close();
+            return done();
+        };
+    }
+
+    private void add(Deque<Part> parts, Part part) {
+        parts.push(part);
         if (closed) {
             throw new IllegalStateException("the member failed while it was starting");
         }
-        return part;
     }
 
     /** Runs {@code step} before any part closes. */
@@ -54,56 +77,48 @@ final class Teardown {
         firstStep = step;
     }
 
-    /** Lets {@link #run} wait until the last read has left {@code open}. */
-    void waitFor(RocksBackend open) {
-        database = open;
+    /** Runs {@code wait} after the data has closed, with the time that is left. */
+    void endWith(Consumer<Duration> wait) {
+        lastWait = wait;
     }
 
     /**
      * Closes everything, and waits for the database until {@code max} has passed. The caller may then delete the directory, or start the
-     * member again. The wait is needed because the thread that ends the last read closes the database, and writes files while it does.
+     * member again. {@link Workers} says whether this blocks.
      */
-    void run(Duration max) {
-        long begunNanos = threads.clock().nanos();
-        closeParts(max.dividedBy(2));
-        long leftMillis = max.minusNanos(threads.clock().nanos() - begunNanos).toMillis();
-        RocksBackend open = database;
-        try {
-            if (open != null && !open.awaitReleased(leftMillis)) {
-                LOGGER.warn("reads of the state have not ended: this process cannot open it again");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    CompletableFuture<Void> run(Duration max) {
+        long begunNanos = workers.clock().nanos();
+        return closeParts(max.dividedBy(2)).thenRun(
+                () -> lastWait.accept(max.minusNanos(workers.clock().nanos() - begunNanos)));
     }
 
     /* A read that takes longer than lastTasksMax has its view already, and that keeps the database open. */
-    private synchronized void closeParts(Duration lastTasksMax) {
-        if (closed) {
-            close(opened); // The starting thread may have opened more parts in the meantime.
-            close(data);
-            return;
+    private synchronized CompletableFuture<Void> closeParts(Duration lastTasksMax) {
+        CompletableFuture<Void> unread;
+        if (closed) { // The starting thread may have opened more parts in the meantime.
+            unread = latest.exceptionally(reported -> null).thenCompose(ignored -> close(opened));
+        } else {
+            closed = true;
+            firstStep.run();
+            unread = close(opened).thenRun(() -> workers.end(lastTasksMax));
         }
-        closed = true;
-        firstStep.run();
-        close(opened);
-        try {
-            threads.finish(lastTasksMax);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        threads.close();
-        close(data);
+        latest = unread.thenCompose(ignored -> close(data));
+        return latest;
     }
 
-    private static void close(List<AutoCloseable> parts) {
-        for (AutoCloseable one : parts.reversed()) {
-            try {
-                one.close();
-            } catch (Exception failed) {
-                LOGGER.warn("closing failed", failed);
-            }
+    private static CompletableFuture<Void> close(Deque<Part> parts) {
+        if (parts.isEmpty()) {
+            return done();
         }
-        parts.clear();
+        try {
+            return parts.pop().close().thenCompose(ignored -> close(parts));
+        } catch (Exception failed) {
+            LOGGER.warn("closing failed", failed);
+            return close(parts);
+        }
+    }
+
+    private static CompletableFuture<Void> done() {
+        return CompletableFuture.completedFuture(null);
     }
 }

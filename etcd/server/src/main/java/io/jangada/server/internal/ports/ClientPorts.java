@@ -15,15 +15,15 @@ import io.jangada.server.http.HttpPipeline;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.internal.Loggers;
 import io.jangada.server.internal.transport.ClientChannels;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -35,7 +35,6 @@ public final class ClientPorts implements AutoCloseable {
     private static final Logger LOGGER = Loggers.named("ClientPorts");
 
     private final ServerConfig config;
-    private final EventLoopGroup netty;
     private final GatedRegistry registry;
     private final ServerStreamTracer.Factory metrics;
     private final HttpSite site;
@@ -53,11 +52,10 @@ public final class ClientPorts implements AutoCloseable {
      * @param site serves HTTP; these ports close it
      * @param tls for {@code https} URLs
      */
-    public ClientPorts(ServerConfig config, EventLoopGroup netty, GatedRegistry registry,
+    public ClientPorts(ServerConfig config, GatedRegistry registry,
             ServerStreamTracer.Factory metrics, HttpSite site,
             @Nullable TlsContexts tls, ClientChannels channels) {
         this.config = config;
-        this.netty = netty;
         this.registry = registry;
         this.metrics = metrics;
         this.site = site;
@@ -69,11 +67,11 @@ public final class ClientPorts implements AutoCloseable {
     }
 
     /**
-     * Opens all ports.
+     * Opens all ports. Their connections run on {@code netty}.
      *
      * @throws StartException if a port is in use or cannot be bound; ports that are already open stay open until {@link #close}
      */
-    public void open() throws StartException {
+    public void open(EventLoopGroup netty) throws StartException {
         for (ServerUrl url : config.listenClientUrls()) {
             if (!url.isTls() && config.sharesItsPort(url)) {
                 continue;
@@ -93,11 +91,16 @@ public final class ClientPorts implements AutoCloseable {
                         .add(new InetSocketAddress(url.hostPort().host(), bound.getPort()));
             }
         }
-        openHttp("--listen-client-http-urls", config.http().listenClientHttpUrls(),
+        openHttp(netty, "--listen-client-http-urls", config.http().listenClientHttpUrls(),
                 connections, site.clients());
         // Metrics have their own connection limit: operators need them most when clients use up all connections.
-        openHttp("--listen-metrics-urls", config.http().listenMetricsUrls(),
+        openHttp(netty, "--listen-metrics-urls", config.http().listenMetricsUrls(),
                 new ConnectionLimit(descriptors.forMetrics()), site.metricsOnly());
+    }
+
+    /** Serves {@code connection} as if the first gRPC port had accepted it. The ports need not be open. On the connection's loop. */
+    public void accept(Channel connection) {
+        negotiator(config.listenClientUrls().getFirst()).accept(connection, config, metrics);
     }
 
     /** Logs where clients can connect, and whether the limit on open files reduces their connections. */
@@ -129,7 +132,7 @@ public final class ClientPorts implements AutoCloseable {
                 .map(InetSocketAddress.class::cast).toList();
     }
 
-    private void openHttp(String flag, List<ServerUrl> urls, ConnectionLimit limit,
+    private void openHttp(EventLoopGroup netty, String flag, List<ServerUrl> urls, ConnectionLimit limit,
             HttpPipeline pipeline)
             throws StartException {
         for (ServerUrl url : urls) {
@@ -175,21 +178,23 @@ public final class ClientPorts implements AutoCloseable {
     /**
      * Closes the ports for clients, and waits up to {@code max} for the calls that end by themselves. A client that finds a port closed knows
      * that it has sent nothing, and may try another member.
+     *
+     * @param await waits for an event, and tells whether it came in time
      */
-    public void drain(Duration max) {
+    public CompletableFuture<Void> drain(Duration max,
+            BiFunction<CompletableFuture<?>, Duration, CompletableFuture<Boolean>> await) {
         servers.forEach(HttpListener::close);
         listeners.stream().limit(config.http().listenClientHttpUrls().size())
                 .forEach(HttpListener::close);
         leave();
-        try {
-            if (registry.isOpen()) {
-                connections.drained().get(max.toNanos(), TimeUnit.NANOSECONDS);
-            }
-        } catch (TimeoutException | ExecutionException unfinished) {
-            LOGGER.warn("the member stops with open requests waited={}ms", max.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!registry.isOpen()) {
+            return CompletableFuture.completedFuture(null);
         }
+        return await.apply(connections.drained(), max).thenAccept(isDrained -> {
+            if (!isDrained) {
+                LOGGER.warn("the member stops with open requests waited={}ms", max.toMillis());
+            }
+        });
     }
 
     @Override

@@ -4,14 +4,15 @@ package io.jangada.server.internal.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests the order of events when a member stops. */
 class EndingTest {
-    private final Ending ending = new Ending("m",
+    private final Ending ending = new Ending(Runnable::run,
             new StopExceptions(reason -> new Exception(reason.message()),
                     failure -> Optional.empty()),
-            () -> {});
+            () -> CompletableFuture.completedFuture(null));
 
     /** A timer that still runs during the stop may find the store closed. */
     @Test

@@ -3,15 +3,13 @@ package io.jangada.server.internal.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.OneMember;
-import java.nio.file.Path;
+import io.jangada.server.config.internal.Sizes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,16 +17,16 @@ class TeardownTest {
     /** A slow request arrives just as the ports close. */
     @ParameterizedTest
     @ValueSource(strings = {"clients", "server", "watch", "readers"})
-    void dataClosesAfterThePortsAndTheLastTasks(String thread, @TempDir Path folder)
-            throws Exception {
-        ServerThreads threads = new ServerThreads(OneMember.config(folder).build(), failure -> {});
+    void dataClosesAfterThePortsAndTheLastTasks(String thread) {
+        ThreadWorkers workers = new ThreadWorkers("m", Sizes.ofProcess());
+        ServerThreads threads = new ServerThreads("m", workers, failure -> {});
         Executor user = switch (thread) {
-            case "clients" -> threads.clientLoops();
+            case "clients" -> workers.clientLoops();
             case "server" -> threads.serverLoop();
             case "watch" -> threads.watchLoop();
             default -> threads.readers();
         };
-        Teardown teardown = new Teardown(threads);
+        Teardown teardown = new Teardown(workers);
         List<String> events = new CopyOnWriteArrayList<>();
         CompletableFuture<Boolean> storeClosed = new CompletableFuture<>();
         AutoCloseable unusedPorts = teardown.own(() -> user.execute(() -> events.add(
@@ -39,7 +37,7 @@ class TeardownTest {
             events.add("close");
             storeClosed.complete(true);
         });
-        teardown.run(Duration.ofMinutes(2));
+        assertThat(teardown.run(Duration.ofMinutes(2))).isCompleted();
         assertThat(events).containsExactly("read", "close");
     }
 }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
-import io.jangada.mvcc.rocksdb.RocksBackend;
-import io.jangada.network.Network;
 import io.jangada.network.tcp.TcpOptions;
 import io.jangada.server.StartException;
 import io.jangada.server.auth.JwtTokens;
@@ -13,27 +11,26 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.internal.StartErrors;
-import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.ports.ClientPorts;
-import io.jangada.server.internal.restore.EtcdImport;
+import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.Sampler;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a member, from its start to its stop. Each step of the start gives what it opens to the {@link Teardown}. So a stop, a failure
- * and a start that fails halfway all close it in the same order. {@code EtcdServer} describes what callers may expect. Thread-safe.
+ * One run of a member, from its start to its stop. The server and the simulator both assemble their members here, each on its own
+ * {@link Platform}.
+ *
+ * <p>Each step of the start gives what it opens to the {@link Teardown}. So a stop, a failure and a start that fails halfway all close it in
+ * the same order. {@code EtcdServer} describes what callers may expect. Thread-safe.
  */
-public final class RunningServer implements AutoCloseable {
+public final class AssembledMember {
     /** How long a member that was asked to stop waits for open requests. Docker kills a process 10 s after SIGTERM. */
     private static final Duration DRAIN_MAX = Duration.ofSeconds(5);
     /** How long a member that was asked to stop waits for its files. */
@@ -49,10 +46,11 @@ public final class RunningServer implements AutoCloseable {
     private volatile @Nullable ClientPorts clientPorts;
 
     /** Makes the member's threads. Call {@link #start} next, once. */
-    public RunningServer(ServerConfig config, ServerOptions options, StopExceptions exceptions) {
+    public AssembledMember(ServerConfig config, ServerOptions options, Platform platform,
+            StopExceptions exceptions) {
         this.config = config;
-        ending = new Ending(config.name(), exceptions, () -> release(END_MAX));
-        shared = SharedParts.of(config, options, ending);
+        ending = new Ending(platform.workers().stopper(), exceptions, () -> release(END_MAX));
+        shared = SharedParts.of(config, options, platform, ending);
         leases = new LeaseKeeper(shared.threads().serverLoop(), shared.threads().clock(),
                 options.leaseCheckpointInterval());
     }
@@ -60,17 +58,13 @@ public final class RunningServer implements AutoCloseable {
     /**
      * Starts the member. Blocks while it reads the disk, but does not wait for a leader.
      *
-     * @param wires wraps the network to the peers
      * @param sampler chooses calls for distributed tracing
      * @throws StartException if the member cannot start; everything is released then
      */
-    public void start(UnaryOperator<Network> wires, Sampler sampler) throws StartException {
+    public void start(Sampler sampler) throws StartException {
         try {
-            RocksBackend.checkPath(config.dataDir());
-            if (!DataDirectory.hasMember(config.dataDir()) && !EtcdImport.isDue(config)) {
-                config.checkFirstStart();
-            }
-            takeSteps(wires, sampler);
+            shared.platform().check();
+            takeSteps(sampler);
         } catch (StartException refused) {
             giveUp(refused);
         } catch (ConfigException | IOException | RuntimeException | LinkageError failed) {
@@ -78,13 +72,12 @@ public final class RunningServer implements AutoCloseable {
         }
     }
 
-    private void takeSteps(UnaryOperator<Network> wires, Sampler sampler)
-            throws StartException, IOException {
+    private void takeSteps(Sampler sampler) throws StartException, IOException {
         OpenPorts ports = OpenPorts.open(shared);
         clientPorts = ports.clients();
         TcpOptions peerOptions = shared.tls().peers();
         Tokens tokens = tokens(); // Before entries are applied, since some of them store tokens.
-        OpenData data = new OpenData(shared, peerOptions, wires);
+        OpenData data = new OpenData(shared, peerOptions);
         StartedGroup group = StartedGroup.start(shared, data, leases);
         ClientServices.Parts parts = new ServiceWiring(shared, ports, group).wire(tokens, sampler);
         new Serving(shared, ports, group, parts).start();
@@ -94,7 +87,7 @@ public final class RunningServer implements AutoCloseable {
         return switch (config.auth().token()) {
             case AuthConfig.Jwt jwt -> {
                 try {
-                    yield JwtTokens.open(jwt, InstantSource.system());
+                    yield JwtTokens.open(jwt, shared.platform().wallClock());
                 } catch (ConfigException unusable) {
                     throw new StartException(String.valueOf(unusable.getMessage()), unusable);
                 }
@@ -102,7 +95,7 @@ public final class RunningServer implements AutoCloseable {
             case AuthConfig.Simple ignored -> {
                 SimpleTokens simple = new SimpleTokens(config.auth().simpleTtl(),
                         shared.threads().clock()::nanos, shared.member()::applied,
-                        new SecureRandom());
+                        shared.platform().newRandom());
                 shared.auth().observe(simple);
                 yield simple;
             }
@@ -112,7 +105,7 @@ public final class RunningServer implements AutoCloseable {
     /* While the member applies old entries again, it may find that it must be rebuilt. The caller learns that from stopped(), as if it were
      * found a moment later. */
     private void giveUp(StartException why) throws StartException {
-        release(CLOSE_MAX);
+        var unusedEnd = release(CLOSE_MAX);
         if (!ending.isForARebuild()) {
             throw why;
         }
@@ -138,6 +131,11 @@ public final class RunningServer implements AutoCloseable {
         return shared.member().get();
     }
 
+    /** Gives the clients' calls their turns. */
+    public Scheduler scheduler() {
+        return shared.scheduler();
+    }
+
     /** Lets the leases expire earlier by {@code span}, if this member leads. */
     public void advanceLeases(Duration span) {
         leases.advance(span);
@@ -148,23 +146,23 @@ public final class RunningServer implements AutoCloseable {
         ending.failed(failure);
     }
 
-    @Override
-    public void close() {
+    /** Lets the open requests finish, and stops the member. With real threads this blocks, and the result is complete. */
+    public CompletableFuture<Void> stop() {
         ClientPorts ports = clientPorts;
-        if (ending.closing() && ports != null) {
-            ports.drain(DRAIN_MAX);
+        if (!ending.closing() || ports == null) {
+            return stopNow();
         }
-        closeNow();
+        return ports.drain(DRAIN_MAX, shared.platform().workers()::await)
+                .thenCompose(ignored -> stopNow());
     }
 
-    /** Stops the member without waiting for open requests. */
-    public void closeNow() {
+    /** Like {@link #stop}, without waiting for open requests. */
+    public CompletableFuture<Void> stopNow() {
         ending.closing();
-        release(CLOSE_MAX);
-        ending.closed();
+        return release(CLOSE_MAX).thenRun(ending::closed);
     }
 
-    private void release(Duration max) {
-        shared.teardown().run(max);
+    private CompletableFuture<Void> release(Duration max) {
+        return shared.teardown().run(max);
     }
 }
