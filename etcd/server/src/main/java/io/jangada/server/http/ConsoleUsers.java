@@ -3,12 +3,16 @@ package io.jangada.server.http;
 
 import io.jangada.network.tls.CertificateNames;
 import io.jangada.server.config.ConsoleMode;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
@@ -28,9 +32,9 @@ record ConsoleUsers(boolean isOn, ConsoleMode mode) {
     private static final List<String> PROXY_HEADERS = List.of("Forwarded", "Via", "X-Forwarded-For",
             "X-Forwarded-Proto", "X-Real-IP");
     /** The methods that the page calls if it only reads. */
-    private static final Set<String> READS = Set.of("kv/range", "watch", "lease/leases",
-            "lease/timetolive", "auth/status", "auth/user/list", "auth/user/get", "auth/role/list",
-            "auth/role/get", "cluster/member/list", "maintenance/status", "space");
+    private static final Set<String> READS = Stream.concat(Stream.of("space"),
+            MethodTable.all().stream().filter(method -> method.is(ApiMethod.Trait.CONSOLE))
+                    .map(method -> method.jsonPaths().getFirst())).collect(Collectors.toUnmodifiableSet());
 
     /** The user for a call of {@code method}. If the console may not edit, the certificate counts only for methods that read. */
     Optional<String> of(HttpExchange exchange, String method) {

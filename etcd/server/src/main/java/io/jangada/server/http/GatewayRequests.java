@@ -7,7 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.jangada.api.etcd.KVGrpc;
+import io.jangada.server.internal.methods.MethodTable;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.scheduler.Turn;
@@ -91,7 +91,7 @@ final class GatewayRequests implements LocalCall.Requests {
         Message request = route.parse(text.text());
         long bytes = request.getSerializedSize() + valueCount * REQUEST_VALUE_BYTES;
         Turn turn = text.turn();
-        if (turn != null && KVGrpc.SERVICE_NAME.equals(route.method().getServiceName())) {
+        if (turn != null && MethodTable.of(route.method()).isKv()) {
             turn.resize(bytes);
         } else {
             free(text);

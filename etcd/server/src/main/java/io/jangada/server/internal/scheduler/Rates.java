@@ -2,14 +2,12 @@
 package io.jangada.server.internal.scheduler;
 
 import io.grpc.MethodDescriptor;
-import io.jangada.api.etcd.LeaseGrpc;
-import io.jangada.api.etcd.MaintenanceGrpc;
-import io.jangada.api.health.HealthGrpc;
 import io.jangada.server.config.ClientLimits;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,14 +19,7 @@ public final class Rates {
     public static final int CLIENTS_MAX = 4_096;
 
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final Set<String> ALWAYS = Set.of(
-            // The operator may have the same address or certificate as the client that floods.
-            "jangada.Health/Findings", "jangada.Health/Clients", "jangada.Health/Space",
-            LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(),
-            MaintenanceGrpc.getStatusMethod().getFullMethodName(),
-            HealthGrpc.getCheckMethod().getFullMethodName(),
-            HealthGrpc.getListMethod().getFullMethodName(),
-            HealthGrpc.getWatchMethod().getFullMethodName());
+    
 
     private final ClientLimits limits;
     private final LongSupplier nanos;
@@ -49,7 +40,7 @@ public final class Rates {
     /** Whether a limit may apply to {@code method}. */
     public boolean limits(MethodDescriptor<?, ?> method) {
         return (limits.userRequestsPerSecond() > 0 || !limits.methodRequestsPerSecond().isEmpty())
-                && !ALWAYS.contains(method.getFullMethodName());
+                && !MethodTable.of(method).is(ApiMethod.Trait.UNLIMITED);
     }
 
     /** Counts a request and returns whether it may pass. A refused request does not count for the client or the method. */

@@ -149,7 +149,7 @@ final class Http2Call<A, B> extends ServedCall<A, B> {
     /* Each message has its own flag. A large one takes milliseconds, which only a reader thread can spare: all clients share the loops. */
     private boolean isWorthCompressing(int bytes) {
         return bytes >= GZIP_BYTES_MIN
-                && (bytes <= Lane.SMALL_BYTES_MAX || (isRead() && !frames.loop().inEventLoop()));
+                && (bytes <= Lane.SMALL_BYTES_MAX || (isScan() && !frames.loop().inEventLoop()));
     }
 
     /** Runs {@code writing} on the loop, which releases {@code data}. If the call is over by then, this only releases them. */

@@ -2,6 +2,8 @@
 package io.jangada.server.internal.transport;
 
 import io.grpc.MethodDescriptor;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts the calls of one connection for which a clean stop waits. Belongs to the connection's loop. */
 public final class OpenCalls {
     private static final AttributeKey<OpenCalls> KEY = AttributeKey.valueOf(OpenCalls.class, "own");
-    private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
+    
 
     private int count;
     private boolean hasHadAny;
@@ -30,7 +32,7 @@ public final class OpenCalls {
     /** Whether a stop waits for a call of {@code method}. The other calls may last for ever, and their clients can retry them elsewhere. */
     public static boolean isAwaited(MethodDescriptor<?, ?> method) {
         return method.getType() == MethodDescriptor.MethodType.UNARY
-                || method.getFullMethodName().equals(RANGE_STREAM);
+                || MethodTable.of(method).is(ApiMethod.Trait.FINITE);
     }
 
     /** Counts a call until {@link #remove}. */

@@ -4,7 +4,7 @@ package io.jangada.server.internal.transport;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.jangada.api.etcd.KVGrpc;
+import io.jangada.server.internal.methods.MethodTable;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Turn;
 import io.netty.buffer.ByteBuf;
@@ -91,7 +91,7 @@ final class RequestFlow<A> {
         hasOnlyRequest = method.getType().clientSendsOneMessage();
         Turn own = turn;
         turn = null;
-        if (own != null && KVGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+        if (own != null && MethodTable.of(method).isKv()) {
             own.resize(plainBytes);
             own.arrived();
             return;

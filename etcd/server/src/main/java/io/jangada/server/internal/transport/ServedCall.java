@@ -13,9 +13,10 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import io.jangada.server.internal.scheduler.Ticket;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,9 +37,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
     private static final Logger LOGGER = LoggerFactory.getLogger(ServedCall.class);
     static final Status EXPIRED = Status.DEADLINE_EXCEEDED
             .withDescription("context deadline exceeded");
-    private static final Set<String> READS = Set.of("etcdserverpb.KV/Range",
-            "etcdserverpb.KV/RangeStream",
-            "etcdserverpb.Maintenance/Hash", "etcdserverpb.Maintenance/HashKV");
+    
 
     private final ServerMethodDefinition<A, B> method;
     private final Attributes attributes;
@@ -172,13 +171,13 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
         MethodDescriptor<A, B> called = getMethodDescriptor();
         boolean hasBegun = called.getType().clientSendsOneMessage() ? isHalfClosed : received > 0;
         boolean mayHaveWritten = hasBegun && !ticket.hasDroppedWrite()
-                && !isRead();
+                && !isScan();
         return (mayHaveWritten ? EtcdError.TIMEOUT : EtcdError.TOO_MANY_REQUESTS).status();
     }
 
-    /** Whether the method only reads the store. Any thread. */
-    final boolean isRead() {
-        return READS.contains(getMethodDescriptor().getFullMethodName());
+    /** Whether the method only scans the store. Any thread. */
+    final boolean isScan() {
+        return MethodTable.of(getMethodDescriptor()).effect() == ApiMethod.Effect.SCAN;
     }
 
     /** Ends the call for both sides. */

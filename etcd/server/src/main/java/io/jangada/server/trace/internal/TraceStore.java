@@ -1,11 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.trace.internal;
 
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -15,8 +16,7 @@ public final class TraceStore {
     public static final int KEPT_MAX = 100;
     /** The console waits for a write so long. */
     static final long AWAIT_NANOS = Duration.ofMinutes(1).toNanos();
-    private static final Set<String> WRITES = Set.of("etcdserverpb.KV/Put",
-            "etcdserverpb.KV/DeleteRange", "etcdserverpb.KV/Txn");
+    
 
     private final ArrayDeque<KeptTrace> asked = new ArrayDeque<>();
     private final ArrayDeque<KeptTrace> slow = new ArrayDeque<>();
@@ -68,7 +68,7 @@ public final class TraceStore {
 
     /** Whether a call of {@code method} is the write that the console waits for. Only one call is. */
     public boolean claimNextWrite(String method, LongSupplier nanos) {
-        if (!isAwaited || !WRITES.contains(method)) {
+        if (!isAwaited || !MethodTable.of(method).is(ApiMethod.Trait.TRACED)) {
             return false;
         }
         synchronized (this) {
