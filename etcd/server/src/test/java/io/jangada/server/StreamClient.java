@@ -1,19 +1,38 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.scheduler.Ticket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** The client of a stream, as its service sees it. It remembers the answers and how many requests it may send. */
-public final class StreamClient<T> extends ServerCallStreamObserver<T> {
+public final class StreamClient<T> extends ServerCallStreamObserver<T>
+        implements
+            RequestContext.Carrier {
+    private final RequestContext context;
     private final List<T> told = new ArrayList<>();
     private int requested;
     private boolean reads = true;
     private Runnable onReady = () -> {};
     private Runnable onCancel = () -> {};
     private Consumer<T> onAnswer = told::add;
+
+    public StreamClient() {
+        this(Ticket.UNSCHEDULED);
+    }
+
+    public StreamClient(Ticket ticket) {
+        context = new RequestContext(Context.ROOT, ticket, null);
+    }
+
+    @Override
+    public RequestContext context() {
+        return context;
+    }
 
     /** The answers so far; the test may change the list. */
     public List<T> told() {

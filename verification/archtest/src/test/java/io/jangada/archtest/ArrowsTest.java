@@ -19,6 +19,7 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.Session;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
+import io.jangada.server.auth.Caller;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -40,7 +41,8 @@ class ArrowsTest {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern NAME = Pattern.compile("`([a-z0-9.]+)`");
     private static final Pattern IMPORT = Pattern
-            .compile("(?m)^import (?:static )?([a-z0-9.]+)\\.[A-Z]");
+            .compile("(?m)^import (?:static )?([a-z0-9.]+)\\.([A-Z]\\w*)");
+    private static final String DOOR = "io.jangada.server.internal.door";
 
     /** A module's package, and the packages of ours that it may know, separated by blanks. */
     @ParameterizedTest
@@ -92,6 +94,7 @@ class ArrowsTest {
                         resideInAPackage("io.jangada.raftnode.*.."))
                 .ignoreDependency(resideInAPackage("io.jangada.server.."),
                         belongToAnyOf(StartException.class))
+                .ignoreDependency(resideInAPackage(DOOR), belongToAnyOf(Caller.class))
                 .check(House.CLASSES);
     }
 
@@ -112,6 +115,8 @@ class ArrowsTest {
         assertThat(House.CLASSES.stream().filter(type -> table.contains(type.getPackageName()))
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(use -> row(table, use.getTargetClass()) > row(table, use.getOriginClass()))
+                .filter(use -> !isCallerAtTheDoor(use.getOriginClass().getPackageName(),
+                        use.getTargetClass().getName()))
                 .map(Dependency::getDescription))
                 .as("uses of a package that docs/reference/code.md lists further down").isEmpty();
     }
@@ -129,6 +134,8 @@ class ArrowsTest {
                     .newDirectoryStream(sources.resolve(name.replace('.', '/')), "*.java")) {
                 for (Path file : files) {
                     assertThat(IMPORT.matcher(Files.readString(file)).results()
+                            .filter(found -> !isCallerAtTheDoor(name,
+                                    found.group(1) + "." + found.group(2)))
                             .map(found -> found.group(1)).filter(below::contains))
                             .as("imports of %s that docs/reference/code.md lists further down",
                                     file)
@@ -155,6 +162,11 @@ class ArrowsTest {
                 .check(House.CLASSES);
         classes().that().belongToAnyOf(StartException.class).should()
                 .onlyDependOnClassesThat(resideInAPackage("java..")).check(House.CLASSES);
+    }
+
+    /* Caller is released in auth, and so is AccessGuard, which uses the door. Neither can move. */
+    private static boolean isCallerAtTheDoor(String usingPackage, String usedClass) {
+        return usingPackage.equals(DOOR) && usedClass.equals(Caller.class.getName());
     }
 
     /** The full names of the packages in the table of {@code module}, from its top. */

@@ -9,14 +9,18 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
-import io.jangada.server.auth.Rules.Rule;
 import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.FrontDoor;
+import io.jangada.server.internal.door.MemberState;
+import io.jangada.server.internal.door.OpenStreams;
+import io.jangada.server.internal.door.Permit;
+import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.door.Timing;
+import io.jangada.server.internal.methods.ApiMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,7 +36,9 @@ public final class AccessGuard implements ServerInterceptor {
     private final Tokens tokens;
     private final Barrier barrier;
     private final Function<ServerCall<?, ?>, Optional<String>> commonName;
-    private final Set<GuardedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
+    /** Only for the calls that pass this guard as an interceptor. A member's own door asks for {@link #permits}. */
+    private final FrontDoor intercepting = new FrontDoor(MemberState.SERVING, this::ambientPermit,
+            Timing.Source.NONE, new OpenStreams());
 
     /**
      * A guard for the data in {@code store}.
@@ -52,26 +58,41 @@ public final class AccessGuard implements ServerInterceptor {
     @Override
     public <A, B> ServerCall.Listener<A> interceptCall(ServerCall<A, B> call, Metadata headers,
             ServerCallHandler<A, B> next) {
-        Optional<Rule> rule = Rules.of(call.getMethodDescriptor().getFullMethodName());
-        if (rule.isEmpty()) {
-            call.close(EtcdError.PERMISSION_DENIED.status(), new Metadata());
-            return new ServerCall.Listener<>() {};
-        }
-        Credential credential = Credential.of(headers, commonName.apply(call));
-        return new GuardedCall<>(this, call, rule.get(), credential).start(headers, next);
+        return intercepting.intercept(call, headers, next);
+    }
+
+    private Permit ambientPermit(ApiMethod method, ServerCall<?, ?> call, Metadata headers) {
+        Optional<String> told = ClientAddress.fromHeader();
+        return permit(method, call, headers, () -> told.orElseGet(() -> ClientAddress.of(call)));
+    }
+
+    /** The permits for a member's front door. Not API: the result has an internal type. */
+    public Permit.Source permits() {
+        return (method, call, headers) -> permit(method, call, headers,
+                () -> ClientAddress.of(call));
+    }
+
+    private Permit permit(ApiMethod method, ServerCall<?, ?> call, Metadata headers,
+            Supplier<String> address) {
+        return new CallPermit(this, method, call.getMethodDescriptor().getType(),
+                Credential.of(headers, commonName.apply(call)), address);
     }
 
     /**
      * The reason to refuse the request that this thread handles. Only the Watch service needs it, since it reports refusals within its
      * stream. Other services never see refused requests.
+     *
+     * @deprecated a member passes the context of a call as an argument; this serves programs that wire the services themselves
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static Optional<EtcdError> currentRefusal() {
-        return GuardedCall.currentRefusal();
+        return RequestContext.ambient().permit().refusalInStream();
     }
 
-    /** Ends all streams whose caller has lost the permission. Call it after users or roles have changed; any thread. */
+    /** Ends the intercepted streams whose caller has lost the permission. Call it after users or roles have changed; any thread. */
     public void lookAgain() {
-        List.copyOf(streams).forEach(GuardedCall::lookAgain);
+        intercepting.streams().endUnpermitted();
     }
 
     /**
@@ -116,9 +137,13 @@ public final class AccessGuard implements ServerInterceptor {
     /**
      * Checks whether the call that this thread handles may still wait. Returns the error if its permission or its token has ended in the
      * meantime. Any thread may use the result.
+     *
+     * @deprecated a member passes the context of a call as an argument; this serves programs that wire the services themselves
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public Supplier<Optional<EtcdError>> currentStanding() {
-        return GuardedCall.currentStanding();
+        return RequestContext.ambient().permit()::refusalOfWait;
     }
 
     Optional<EtcdError> refusal(Credential credential, Caller caller, Need need) {
@@ -126,16 +151,6 @@ public final class AccessGuard implements ServerInterceptor {
         return state.enabled() && resolve(credential, state) instanceof Tokens.Unknown
                 ? Optional.of(EtcdError.INVALID_AUTH_TOKEN)
                 : refusal(state, caller.at(state.revision()), need);
-    }
-
-    /**
-     * The caller of the request that this thread handles, at the newest revision for which its credential is valid. Any thread may use the
-     * result.
-     */
-    public Supplier<Caller> currentCaller() {
-        Credential credential = Credential.Headers.KEY.get();
-        Caller caller = Caller.current();
-        return () -> renewed(credential, caller, auth.state());
     }
 
     /**
@@ -189,11 +204,4 @@ public final class AccessGuard implements ServerInterceptor {
         barrier.await(caughtUp, failed);
     }
 
-    void opened(GuardedCall<?, ?> stream) {
-        streams.add(stream);
-    }
-
-    void closed(GuardedCall<?, ?> stream) {
-        streams.remove(stream);
-    }
 }

@@ -1,11 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.auth;
 
-import io.grpc.Context;
 import io.jangada.api.etcd.RequestHeader;
+import io.jangada.server.internal.door.RequestContext;
 
 /**
- * The user for whom a request is carried out. It travels with the request in gRPC's context, and in the header of its log entry. Immutable.
+ * The user for whom a request is carried out. It travels in the request's context, and in the header of its log entry. Immutable.
  *
  * @param user the name in the token or the certificate; such a user need not exist
  * @param authRevision the revision of {@link AuthState} at which the name was checked; 0 without a token or certificate
@@ -17,14 +17,16 @@ public record Caller(String user, long authRevision) {
     /** The member itself, with all permissions. No client can pretend to be it, since members write the headers. */
     public static final Caller MEMBER = new Caller("", -1);
 
-    static final Context.Key<Caller> KEY = Context.keyWithDefault("caller", ANONYMOUS);
-
     /**
      * The caller of the request that a service handles on this thread. On other threads it is {@link #ANONYMOUS}: so read it before you
      * pass the work on.
+     *
+     * @deprecated a member passes the context of a call as an argument; this serves programs that wire the services themselves
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static Caller current() {
-        return KEY.get();
+        return RequestContext.ambient().caller();
     }
 
     static Caller of(RequestHeader header) {

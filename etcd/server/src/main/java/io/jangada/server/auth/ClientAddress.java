@@ -3,25 +3,25 @@ package io.jangada.server.auth;
 
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.jangada.server.internal.door.RequestContext;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The address by which password guesses of a client are counted. For IPv6 it is the network, since one client may use all of its addresses.
- * It travels in gRPC's context.
  */
 public final class ClientAddress {
-    /** The remote end of a call's connection. */
-    static final Context.Key<SocketAddress> KEY = Context.key("client-address");
     private static final Context.Key<String> TOLD = Context.key("client-address-told");
     private static final Metadata.Key<String> HEADER = Metadata.Key.of("jangada-client-address",
             Metadata.ASCII_STRING_MARSHALLER);
@@ -29,10 +29,24 @@ public final class ClientAddress {
 
     private ClientAddress() {}
 
-    /** The address for the call that this thread handles; empty if there is none. */
+    /**
+     * The address for the call that this thread handles; empty if there is none.
+     *
+     * @deprecated a member passes the context of a call as an argument; this serves programs that wire the services themselves
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static String current() {
-        String told = TOLD.get();
-        return told == null ? text(KEY.get()) : told;
+        return fromHeader().orElseGet(RequestContext.ambient().permit()::address);
+    }
+
+    /** The address that the interceptor {@link #told} has found for the call of this thread. */
+    static Optional<String> fromHeader() {
+        return Optional.ofNullable(TOLD.get());
+    }
+
+    static String of(ServerCall<?, ?> call) {
+        return text(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
     /**

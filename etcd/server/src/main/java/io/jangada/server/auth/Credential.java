@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.auth;
 
-import io.grpc.Context;
 import io.grpc.Metadata;
+import io.jangada.server.internal.door.RequestContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,9 @@ public sealed interface Credential {
      */
     @Deprecated
     static Credential current() {
-        return Headers.KEY.get();
+        return RequestContext.ambient().permit() instanceof CallPermit permit
+                ? permit.credential()
+                : new None();
     }
 
     /**
@@ -67,11 +69,8 @@ public sealed interface Credential {
         return all == null ? null : all.iterator().next();
     }
 
-    /** The names of etcd's metadata, and our key in gRPC's context. */
+    /** The names of etcd's metadata. */
     final class Headers {
-        /** The credential of a call; {@link None} outside calls. */
-        static final Context.Key<Credential> KEY = Context.keyWithDefault("credential",
-                new None());
 
         /** A member of version 1 adds this header to calls that it forwards to the leader. */
         public static final Metadata.Key<String> FORWARDED = ascii("jangada-forwarded");

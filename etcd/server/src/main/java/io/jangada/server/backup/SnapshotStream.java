@@ -9,6 +9,7 @@ import io.jangada.api.etcd.SnapshotResponse;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.config.Versions;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class SnapshotStream {
 
     private final SnapshotStreams all;
     private final ServerCallStreamObserver<SnapshotResponse> out;
-    private final Ticket ticket = Ticket.current();
+    private final Ticket ticket;
     private final Runnable reset;
     private final long stallNanos;
     private final MessageDigest digest = SnapshotFile.sha256();
@@ -56,6 +57,7 @@ final class SnapshotStream {
             Runnable reset) {
         this.all = all;
         this.out = out;
+        this.ticket = RequestContext.of(out).ticket();
         this.reset = reset;
         Duration stallTimeout = all.member().config().limits().stallTimeout();
         this.stallNanos = stallTimeout.isPositive() ? stallTimeout.toNanos() : Long.MAX_VALUE;

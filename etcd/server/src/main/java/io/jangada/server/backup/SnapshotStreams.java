@@ -7,6 +7,7 @@ import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.compat.Placeholders;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -65,7 +66,8 @@ public final class SnapshotStreams implements AutoCloseable {
     /** Starts a backup when it is its turn. Must be called while the call starts. Does not block. */
     public void start(ServerCallStreamObserver<SnapshotResponse> out) {
         SnapshotStream added = new SnapshotStream(this, out,
-                streams.of(out, SnapshotResponse.getDefaultInstance())::reset);
+                streams.of(RequestContext.of(out), out,
+                        SnapshotResponse.getDefaultInstance())::reset);
         added.start();
         if (!admit(added)) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());

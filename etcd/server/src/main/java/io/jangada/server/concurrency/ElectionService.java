@@ -40,7 +40,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> out) {
-        LocalKv here = queues.here();
+        LocalKv here = queues.servicesFor(out);
         new Waiting<>(queues, here, Queues.prefix(request.getName()),
                 (taken, found) -> CampaignResponse.newBuilder()
                         .setHeader(taken.answer().getHeader())
@@ -61,7 +61,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             return;
         }
         LeaderKey leader = request.getLeader();
-        answer(Queues.proclaim(queues.here(), leader.getKey(), leader.getRev(), leader.getLease(),
+        answer(Queues.proclaim(queues.servicesFor(out), leader.getKey(), leader.getRev(),
+                leader.getLease(),
                 request.getValue()), out, said -> {
                     if (said.getSucceeded()) {
                         out.onNext(ProclaimResponse.newBuilder().setHeader(said.getHeader())
@@ -80,10 +81,11 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             return;
         }
         LeaderKey leader = request.getLeader();
-        answer(Queues.leave(queues.here(), leader.getKey(), leader.getRev()), out, left -> {
-            out.onNext(ResignResponse.newBuilder().setHeader(left.getHeader()).build());
-            out.onCompleted();
-        });
+        answer(Queues.leave(queues.servicesFor(out), leader.getKey(), leader.getRev()), out,
+                left -> {
+                    out.onNext(ResignResponse.newBuilder().setHeader(left.getHeader()).build());
+                    out.onCompleted();
+                });
     }
 
     private static void answer(CompletableFuture<TxnResponse> asked, StreamObserver<?> out,
@@ -99,7 +101,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> out) {
-        var ignored = queues.here().range(Queues.first(request.getName()))
+        var ignored = queues.servicesFor(out).range(Queues.first(request.getName()))
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
                         out.onError(Waiting.cause(failure));

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.concurrency;
 
-import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.DeleteRangeResponse;
@@ -13,17 +12,18 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
+import io.jangada.server.internal.door.RequestContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
  * This member's own services with futures as results, on behalf of a caller. The futures fail with the services' errors. Thread-safe.
  *
- * @param caller the context of the caller's request
+ * @param context of the call that the front door has admitted
  * @param kv the KV service
  * @param leases the Lease service
  */
-record LocalKv(Context caller, KvService kv, LeaseService leases) {
+record LocalKv(RequestContext context, KvService kv, LeaseService leases) {
 
     CompletableFuture<TxnResponse> txn(TxnRequest request) {
         return call(out -> kv.txn(request, out));
@@ -43,20 +43,23 @@ record LocalKv(Context caller, KvService kv, LeaseService leases) {
 
     private <T> CompletableFuture<T> call(Consumer<StreamObserver<T>> method) {
         CompletableFuture<T> future = new CompletableFuture<>();
-        caller.run(() -> method.accept(new StreamObserver<>() {
-            @Override
-            public void onNext(T answer) {
-                future.complete(answer);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                future.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        }));
+        method.accept(new Result<>(context, future));
         return future;
+    }
+
+    private record Result<T>(RequestContext context,
+            CompletableFuture<T> future) implements StreamObserver<T>, RequestContext.Carrier {
+        @Override
+        public void onNext(T answer) {
+            future.complete(answer);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            future.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onCompleted() {}
     }
 }

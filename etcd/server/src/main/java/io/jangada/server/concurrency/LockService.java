@@ -29,7 +29,7 @@ public final class LockService extends LockGrpc.LockImplBase {
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> out) {
-        LocalKv here = queues.here();
+        LocalKv here = queues.servicesFor(out);
         new Waiting<>(queues, here, Queues.prefix(request.getName()),
                 (place, found) -> LockResponse.newBuilder().setHeader(found.getHeader())
                         .setKey(place.key()).build(),
@@ -40,7 +40,7 @@ public final class LockService extends LockGrpc.LockImplBase {
 
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> out) {
-        var ignored = queues.here()
+        var ignored = queues.servicesFor(out)
                 .delete(DeleteRangeRequest.newBuilder().setKey(request.getKey()).build())
                 .whenComplete((deleted, failure) -> {
                     if (failure != null) {

@@ -16,6 +16,7 @@ import io.jangada.mvcc.WatchListener;
 import io.jangada.mvcc.WatchRequest;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.apply.KvMessages;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.scheduler.Turn;
@@ -37,7 +38,7 @@ final class Observation {
     private final ByteString name;
     private final ServerCallStreamObserver<LeaderResponse> out;
     private @Nullable Watch watch;
-    private final Ticket ticket = Ticket.current();
+    private final Ticket ticket;
     /** The turn that the observer has waited for, until the watch offers its events again. */
     private @Nullable Turn awaited;
     private boolean isWaiting;
@@ -49,9 +50,10 @@ final class Observation {
         this.member = queues.member();
         this.hub = queues.hub();
         this.loop = queues.watchLoop();
-        this.kv = queues.here();
+        this.kv = queues.servicesFor(out);
         this.name = name;
         this.out = out;
+        this.ticket = RequestContext.of(out).ticket();
         out.setOnReadyHandler(() -> loop.execute(() -> {
             if (watch != null) {
                 watch.resume();

@@ -1,12 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.concurrency;
 
-import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.member.LocalMember;
 
 /**
@@ -22,8 +23,8 @@ import io.jangada.server.member.LocalMember;
 public record QueueAccess(LocalMember member, WatchHub hub, EventLoop watchLoop, KvService kv,
         LeaseService leases, AccessGuard access) {
 
-    /** The member's services on behalf of the caller whose call is starting. */
-    LocalKv here() {
-        return new LocalKv(Context.current(), kv, leases);
+    /** The member's services on behalf of the call that {@code out} answers. */
+    LocalKv servicesFor(StreamObserver<?> out) {
+        return new LocalKv(RequestContext.of(out), kv, leases);
     }
 }

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +31,6 @@ final class Waiting<R> {
     private final QueueAccess queues;
     private final EventLoop loop;
     private final LocalKv kv;
-    private final Supplier<Optional<EtcdError>> standing;
     private final ByteString prefix;
     private final BiFunction<Place, RangeResponse, R> answer;
     private final Status expired;
@@ -53,7 +51,6 @@ final class Waiting<R> {
         this.queues = queues;
         this.loop = queues.watchLoop();
         this.kv = kv;
-        this.standing = queues.access().currentStanding();
         this.prefix = prefix;
         this.answer = answer;
         this.expired = expired;
@@ -84,7 +81,7 @@ final class Waiting<R> {
         var ignored = kv
                 .range(RangeRequest.newBuilder().setKey(taken.key()).setKeysOnly(true).build())
                 .whenComplete((found, failure) -> loop.execute(() -> {
-                    Optional<EtcdError> refusal = standing.get();
+                    Optional<EtcdError> refusal = kv.context().permit().refusalOfWait();
                     if (failure != null) {
                         fail(failure);
                     } else if (refusal.isPresent()) {

@@ -5,29 +5,33 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.FrontDoor;
+import io.jangada.server.internal.door.MemberState;
+import io.jangada.server.internal.door.OpenStreams;
 
 /**
  * Refuses calls whose metadata {@code client-api-version} is not ASCII. etcd accepts any valid UTF-8, but gRPC for Java replaces each byte
- * that is not ASCII, so this guard cannot tell valid text from invalid. Stateless.
+ * that is not ASCII, so this guard cannot tell valid text from invalid. Thread-safe.
+ *
+ * @deprecated a member's front door does this; the class serves only programs that wire the services themselves
  */
+@Deprecated
 public final class ApiVersionGuard implements ServerInterceptor {
-    private static final Metadata.Key<String> VERSION = Metadata.Key.of("client-api-version",
-            Metadata.ASCII_STRING_MARSHALLER);
-    /** gRPC for Java replaces each byte that is not ASCII by this character. */
-    private static final char NOT_ASCII = '\uFFFD';
+    private final FrontDoor door;
 
     /** Creates a guard. */
-    public ApiVersionGuard() {}
+    public ApiVersionGuard() {
+        door = new FrontDoor(new MemberState() {
+            @Override
+            public boolean checksApiVersion() {
+                return true;
+            }
+        }, new OpenStreams());
+    }
 
     @Override
     public <A, B> ServerCall.Listener<A> interceptCall(ServerCall<A, B> call, Metadata headers,
             ServerCallHandler<A, B> next) {
-        String version = headers.get(VERSION);
-        if (version != null && version.indexOf(NOT_ASCII) >= 0) {
-            call.close(EtcdError.INVALID_CLIENT_API_VERSION.status(), new Metadata());
-            return new ServerCall.Listener<>() {};
-        }
-        return next.startCall(call, headers);
+        return door.intercept(call, headers, next);
     }
 }

@@ -46,9 +46,9 @@ import io.jangada.api.etcd.AuthenticateResponse;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.Passwords;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.util.function.Consumer;
 
@@ -103,7 +103,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         } else if (request.getOptions().getNoPassword()) {
             propose(InternalRaftRequest.newBuilder().setAuthUserAdd(entry), out);
         } else {
-            hash(request.getPassword(), out, (hash, caller) -> propose(caller,
+            hash(request.getPassword(), out, (hash, call) -> propose(call,
                     InternalRaftRequest.newBuilder()
                             .setAuthUserAdd(entry.setHashedPassword(hash)),
                     out));
@@ -133,7 +133,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void userChangePassword(AuthUserChangePasswordRequest request,
             StreamObserver<AuthUserChangePasswordResponse> out) {
-        hash(request.getPassword(), out, (hash, caller) -> propose(caller,
+        hash(request.getPassword(), out, (hash, call) -> propose(call,
                 InternalRaftRequest.newBuilder().setAuthUserChangePassword(
                         request.toBuilder().clearPassword().setHashedPassword(hash)),
                 out));
@@ -195,17 +195,17 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         propose(InternalRaftRequest.newBuilder().setAuthRoleRevokePermission(request), out);
     }
 
-    /** Continues with the hash of a password, for the caller who sent the password. */
+    /** Continues with the hash of a password, for the call that has sent the password. */
     @FunctionalInterface
     private interface Hashed {
-        void with(String hash, Caller caller);
+        void with(String hash, RequestContext call);
     }
 
     private void hash(String password, StreamObserver<?> out, Hashed then) {
-        Caller caller = Caller.current();
+        RequestContext call = RequestContext.of(out);
         if (!Passwords.fits(password)) {
             out.onError(EtcdError.PASSWORD_TOO_LONG.exception());
-        } else if (!passwords.hash(password, hash -> then.with(hash, caller),
+        } else if (!passwords.hash(password, hash -> then.with(hash, call),
                 () -> Unexpected.answerInternal(out))) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
         }
@@ -213,18 +213,19 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     private <T extends Message> void propose(InternalRaftRequest.Builder request,
             StreamObserver<T> out) {
-        propose(Caller.current(), request, out);
+        propose(RequestContext.of(out), request, out);
     }
 
     @SuppressWarnings("unchecked") // The applier answers each request with its own response.
-    private <T extends Message> void propose(Caller caller, InternalRaftRequest.Builder request,
+    private <T extends Message> void propose(RequestContext call,
+            InternalRaftRequest.Builder request,
             StreamObserver<T> out) {
-        member.propose(caller, request.build(), new Unary<T>(out,
+        member.proposeFor(call, request.build(), new Unary<T>(out,
                 (applied, revision) -> (T) withHeader((Message) applied, revision)));
     }
 
     private void read(StreamObserver<?> out, Consumer<AuthState> answer) {
-        member.readIndex(() -> answer.accept(auth.state()),
+        member.readIndexFor(RequestContext.of(out), () -> answer.accept(auth.state()),
                 error -> out.onError(error.exception()));
     }
 

@@ -12,12 +12,12 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.Caller;
-import io.jangada.server.auth.ClientAddress;
 import io.jangada.server.auth.JwtTokens;
 import io.jangada.server.auth.Passwords;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -56,12 +56,12 @@ public final class Authentication {
     }
 
     void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
-        String address = ClientAddress.current();
-        member.readIndex(() -> check(request, address, out, ATTEMPTS),
+        RequestContext call = RequestContext.of(out);
+        member.readIndexFor(call, () -> check(request, call, out, ATTEMPTS),
                 error -> out.onError(error.exception()));
     }
 
-    private void check(AuthenticateRequest request, String address,
+    private void check(AuthenticateRequest request, RequestContext call,
             StreamObserver<AuthenticateResponse> out, int attempts) {
         AuthState state = auth.state();
         if (!state.enabled()) {
@@ -78,11 +78,12 @@ public final class Authentication {
             return;
         }
         ByteString hash = user.map(User::getPassword).orElse(ByteString.EMPTY);
-        boolean accepted = passwords.check(request.getName(), address, request.getPassword(), hash,
+        boolean accepted = passwords.check(request.getName(), call.permit().address(),
+                request.getPassword(), hash,
                 isRight -> {
                     if (isRight) {
-                        give(request.getName(), state.revision(),
-                                new Reply(request, address, out, attempts));
+                        give(call, request.getName(), state.revision(),
+                                new Reply(request, call, out, attempts));
                     } else {
                         refuse(request, out, EtcdError.AUTH_FAILED);
                     }
@@ -108,51 +109,54 @@ public final class Authentication {
     void give(String user, Answer answer) {
         AuthState state = auth.state();
         if (state.enabled()) {
-            give(user, state.revision(), answer);
+            give(RequestContext.NONE, user, state.revision(), answer);
         } else {
             answer.given("", member.store().revision());
         }
     }
 
-    private void give(String user, long checkedRevision, Answer answer) {
+    private void give(RequestContext call, String user, long checkedRevision, Answer answer) {
         switch (tokens) {
             case JwtTokens jwt -> jwt.give(user, checkedRevision).ifPresentOrElse(
                     token -> answer.given(token, member.store().revision()),
                     () -> answer.failed(EtcdError.VERIFY_ONLY_KEY));
-            case SimpleTokens simple -> propose(user, checkedRevision, simple.letters(), answer);
+            case SimpleTokens simple ->
+                propose(call, user, checkedRevision, simple.letters(), answer);
         }
     }
 
-    private void propose(String user, long checkedRevision, String letters, Answer answer) {
+    private void propose(RequestContext call, String user, long checkedRevision, String letters,
+            Answer answer) {
         InternalRaftRequest entry = InternalRaftRequest.newBuilder()
                 .setAuthenticate(InternalAuthenticateRequest.newBuilder().setName(user)
                         .setSimpleToken(SimpleTokens.digest(letters)))
                 .build();
-        member.propose(new Caller("", checkedRevision), entry, new LocalMember.Answer() {
-            @Override
-            public void done(MessageLite response, long revision) {
-                String index = ((AuthenticateResponse) response).getToken();
-                answer.given(letters + "." + index, revision);
-            }
+        member.proposeFor(call.as(new Caller("", checkedRevision)), entry,
+                new LocalMember.Answer() {
+                    @Override
+                    public void done(MessageLite response, long revision) {
+                        String index = ((AuthenticateResponse) response).getToken();
+                        answer.given(letters + "." + index, revision);
+                    }
 
-            @Override
-            public void failed(EtcdError error) {
-                answer.failed(error);
-            }
-        });
+                    @Override
+                    public void failed(EtcdError error) {
+                        answer.failed(error);
+                    }
+                });
     }
 
     /** The answer to a client whose password is correct. */
     private final class Reply implements Answer {
         private final AuthenticateRequest request;
-        private final String address;
+        private final RequestContext call;
         private final StreamObserver<AuthenticateResponse> out;
         private final int attempts;
 
-        Reply(AuthenticateRequest request, String address,
+        Reply(AuthenticateRequest request, RequestContext call,
                 StreamObserver<AuthenticateResponse> out, int attempts) {
             this.request = request;
-            this.address = address;
+            this.call = call;
             this.out = out;
             this.attempts = attempts;
         }
@@ -167,7 +171,7 @@ public final class Authentication {
         @Override
         public void failed(EtcdError error) {
             if (error == EtcdError.AUTH_OLD_REVISION && attempts > 1) {
-                check(request, address, out, attempts - 1);
+                check(request, call, out, attempts - 1);
             } else {
                 out.onError(error.exception());
             }

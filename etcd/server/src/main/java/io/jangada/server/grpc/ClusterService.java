@@ -22,6 +22,7 @@ import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.cluster.PeerUrls;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;
@@ -63,7 +64,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> out) {
         if (request.getLinearizable()) {
-            member.readIndex(Unexpected.guarded(() -> list(out), out),
+            member.readIndexFor(RequestContext.of(out), Unexpected.guarded(() -> list(out), out),
                     error -> out.onError(error.exception()));
         } else {
             list(out);

@@ -71,7 +71,7 @@ public final class GatedRegistry extends HandlerRegistry {
     /** Serves {@code services} from now on, each as {@code guard} returns it. They must not use a {@link LeaderLink}. */
     public void openGuarded(List<BindableService> services,
             UnaryOperator<ServerServiceDefinition> guard) {
-        Map<String, ServerMethodDefinition<?, ?>> all = new HashMap<>();
+        List<ServerMethodDefinition<?, ?>> served = new ArrayList<>();
         List<ServerServiceDefinition> definitions = new ArrayList<>();
         for (BindableService service : services) {
             Set<String> written = Arrays.stream(service.getClass().getDeclaredMethods())
@@ -83,12 +83,26 @@ public final class GatedRegistry extends HandlerRegistry {
                 // For methods that the service does not declare, the generated base class would answer.
                 if (written.contains(name.substring(0, 1).toLowerCase(Locale.ROOT)
                         + name.substring(1))) {
-                    all.put(method.getMethodDescriptor().getFullMethodName(),
-                            DeepMarshaller.served(method));
+                    served.add(method);
                 }
             }
         }
-        this.services = List.copyOf(definitions);
+        publish(definitions, served);
+    }
+
+    /** Serves all methods of {@code definitions} from now on. */
+    public void openBound(List<ServerServiceDefinition> definitions) {
+        List<ServerMethodDefinition<?, ?>> served = new ArrayList<>();
+        definitions.forEach(service -> served.addAll(service.getMethods()));
+        publish(definitions, served);
+    }
+
+    private void publish(List<ServerServiceDefinition> definitions,
+            List<ServerMethodDefinition<?, ?>> served) {
+        Map<String, ServerMethodDefinition<?, ?>> all = new HashMap<>();
+        served.forEach(method -> all.put(method.getMethodDescriptor().getFullMethodName(),
+                DeepMarshaller.served(method)));
+        services = List.copyOf(definitions);
         methods = Map.copyOf(all);
         isOpen = true;
         List.copyOf(waiting).forEach(this::run);

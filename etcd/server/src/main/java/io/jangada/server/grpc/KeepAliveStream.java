@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.scheduler.Turn;
@@ -41,7 +42,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final LocalMember member;
     private final LeaderCalls leader;
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
-    private final Ticket ticket = Ticket.current();
+    private final Ticket ticket;
     /** The renewals that have not gone to the leader yet. */
     private final Queue<Runnable> waiting = new ArrayDeque<>(1);
     /** One turn for each open renewal but the first. */
@@ -59,6 +60,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         this.member = member;
         this.leader = leader;
         this.out = out;
+        this.ticket = RequestContext.of(out).ticket();
         out.setOnCancelHandler(() -> member.loop().execute(() -> ended = true));
         out.setOnReadyThreshold(READY_BYTES);
         out.setOnReadyHandler(() -> member.loop().execute(this::requestMore));
@@ -70,6 +72,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     public void onNext(LeaseKeepAliveRequest request) {
         // Read before the renewal: by the time of its answer, the store may have applied a later revocation (etcd: leaseKeepAlive).
         long revision = member.store().revision();
+        // Only the deprecated LeaderLink reads gRPC's context.
         Runnable ask = Context.current()
                 .wrap(() -> leader.ask(new LeaderQuestion.Renew(request.getID()),
                         answer -> renewed(request.getID(), revision, answer)));

@@ -32,7 +32,9 @@ final class KvReads {
 
     void txn(TxnRequest request, ScheduledCall<TxnResponse> call) {
         permit(call, TxnReader.isSerializable(request),
-                readCall(call, new TxnCall(member, counts, access, access.currentCaller(), request),
+                readCall(call,
+                        new TxnCall(member, counts, access, call.context().permit()::renewedCaller,
+                                request),
                         TxnResponse.getDefaultInstance())::begin);
     }
 
@@ -51,7 +53,7 @@ final class KvReads {
         if (isSerializable) {
             read.run();
         } else {
-            member.readIndex(call.loop(), Unexpected.guarded(read, call.out()), call::fail);
+            member.readIndexFor(call.context(), call.loop(), call.guarded(read), call::fail);
         }
     }
 }

@@ -109,7 +109,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     private <T> ScheduledCall<T> call(StreamObserver<T> out) {
-        return ScheduledCall.current(member, loops, out);
+        return ScheduledCall.of(member, loops, out);
     }
 
     static boolean passes(StreamObserver<?> out, Runnable check) {

@@ -27,6 +27,7 @@ import io.jangada.server.internal.admission.HeldRanges;
 import io.jangada.server.internal.admission.RequestAdmission;
 import io.jangada.server.internal.admission.WriteCost;
 import io.jangada.server.internal.admission.WriteSurvey;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
@@ -192,7 +193,8 @@ final class KvWrites {
             ADMISSION.logRefusal(view);
             call.fail(EtcdError.REQUEST_TOO_LARGE);
         });
-        survey(call, Lane.SHORT_READS, attempt, view -> member.readIndex(lastAttempt, call::fail));
+        survey(call, Lane.SHORT_READS, attempt,
+                view -> member.readIndexFor(call.context(), lastAttempt, call::fail));
     }
 
     private void survey(ScheduledCall<?> call, Lane lane, Attempt attempt,
@@ -210,7 +212,8 @@ final class KvWrites {
 
     /** A compaction frees space, so it waits for no turn. */
     void compact(CompactionRequest request, StreamObserver<CompactionResponse> out) {
-        member.propose(InternalRaftRequest.newBuilder().setCompaction(request).build(),
+        member.proposeFor(RequestContext.of(out),
+                InternalRaftRequest.newBuilder().setCompaction(request).build(),
                 new LocalMember.Answer() {
                     @Override
                     public void done(MessageLite applied, long revision) {

@@ -83,7 +83,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         long id = request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID();
         LeaseGrantRequest granted = LeaseGrantRequest.newBuilder().setID(id)
                 .setTTL(Math.max(ttlSecondsMin, request.getTTL())).build();
-        new WriteCall(waiting, ScheduledCall.current(member, out)).propose(
+        new WriteCall(waiting, ScheduledCall.of(member, out)).propose(
                 InternalRaftRequest.newBuilder().setLeaseGrant(granted).build(), WriteCost.ONE,
                 new Unary<>(out, (applied, revision) -> ((LeaseGrantResponse) applied).toBuilder()
                         .setHeader(member.header(revision)).build()));
@@ -91,7 +91,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> out) {
-        revocations.revoke(ScheduledCall.current(member, out), request,
+        revocations.revoke(ScheduledCall.of(member, out), request,
                 new Unary<>(out, (applied, revision) -> LeaseRevokeResponse
                         .newBuilder().setHeader(member.header(revision)).build()));
     }
@@ -106,7 +106,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request,
             StreamObserver<LeaseTimeToLiveResponse> out) {
-        ScheduledCall<LeaseTimeToLiveResponse> call = ScheduledCall.current(member, out);
+        ScheduledCall<LeaseTimeToLiveResponse> call = ScheduledCall.of(member, out);
         leader.ask(new LeaderQuestion.Remaining(request.getID()), answer -> {
             switch (answer) {
                 case LeaderAnswer.Time(OptionalLong nanos) ->
@@ -148,7 +148,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> out) {
-        new LeaseRead<>(ScheduledCall.current(member, out),
+        new LeaseRead<>(ScheduledCall.of(member, out),
                 (view, bytesMax) -> ELEMENT_BYTES * (1 + view.leaseCount(bytesMax / ELEMENT_BYTES)),
                 this::leases).begin();
     }

@@ -39,7 +39,7 @@ public final class LongRanges implements AutoCloseable {
     <T extends Message> void send(ScheduledCall<T> call, LongRead read, ResponseMemory memory,
             T empty) {
         PartedAnswer<T> answer = new PartedAnswer<>(this, call, read, memory,
-                call.inContext(() -> streams.of(call.out(), empty)));
+                streams.of(call.context(), call.out(), empty));
         if (maybeAdd(answer)) {
             answer.begin();
         } else {

@@ -34,6 +34,7 @@ import io.jangada.server.apply.Members;
 import io.jangada.server.backup.SnapshotStreams;
 import io.jangada.server.config.Versions;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.member.LocalMember;
 import java.io.IOException;
@@ -130,7 +131,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> out) {
-        ReaderTurn.ask(ScheduledCall.current(member, out), Lane.LONG_READS, reader -> hashAll(out));
+        ReaderTurn.ask(ScheduledCall.of(member, out), Lane.LONG_READS, reader -> hashAll(out));
     }
 
     private void hashAll(StreamObserver<HashResponse> out) {
@@ -164,7 +165,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> out) {
-        ScheduledCall<HashKVResponse> call = ScheduledCall.current(member, out);
+        ScheduledCall<HashKVResponse> call = ScheduledCall.of(member, out);
         var ignored = hashes.apply(request.getRevision())
                 .orElseGet(() -> CompletableFuture.failedFuture(new NoSuchElementException()))
                 .whenComplete((hash, unknown) -> {
@@ -196,7 +197,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> out) {
-        member.propose(InternalRaftRequest.newBuilder().setAlarm(request).build(),
+        member.proposeFor(RequestContext.of(out),
+                InternalRaftRequest.newBuilder().setAlarm(request).build(),
                 new Unary<>(out, (applied, revision) -> {
                     AlarmResponse response = (AlarmResponse) applied;
                     return response.toBuilder().setHeader(member.header(revision)).build();

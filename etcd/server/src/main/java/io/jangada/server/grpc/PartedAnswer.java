@@ -52,7 +52,7 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
 
     /** Plans and sends the response, as soon as it has the memory. Does not block. */
     void begin() {
-        call.context().addListener(over -> release(), Runnable::run);
+        call.context().whenOver(this::release);
         long bytes = turnBytes(ResponseMemory.FIRST_BYTES);
         if (memory.maybeCover(bytes)) {
             open();

@@ -25,8 +25,8 @@ final class ReaderTurn {
     /** Runs {@code work} on a reader thread when the call has a turn in {@code lane}. The work does not run if the call is over by then. */
     static void ask(ScheduledCall<?> call, Lane lane, Consumer<ReaderTurn> work) {
         ReaderTurn reader = new ReaderTurn(call, lane);
-        Runnable carried = call.carry(() -> work.accept(reader));
-        call.ticket().ask(lane, 1, reader::afterWait, given -> reader.begin(given, carried));
+        Runnable guarded = call.guarded(() -> work.accept(reader));
+        call.ticket().ask(lane, 1, reader::afterWait, given -> reader.begin(given, guarded));
     }
 
     /** Stands for the thread of a read that needs no reader, since it finds a single key in memory. */

@@ -79,11 +79,11 @@ final class ResponseMemory {
     /** Runs {@code work}, which must not block, when the call has a turn for {@code bytes}. */
     void await(long bytes, Runnable work) {
         end();
-        Runnable carried = call.carry(work);
+        Runnable guarded = call.guarded(work);
         ticket.ask(Lane.ofResponse(bytes), bytes, call.loop(), given -> {
             turn = given;
             turnBytes = bytes;
-            carried.run();
+            guarded.run();
         });
     }
 

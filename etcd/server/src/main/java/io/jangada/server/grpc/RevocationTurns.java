@@ -33,13 +33,12 @@ final class RevocationTurns {
         this.waiting = waiting;
     }
 
-    /** Must be called while the call starts. */
     void revoke(ScheduledCall<?> call, LeaseRevokeRequest request, LocalMember.Answer answer) {
         InternalRaftRequest entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request)
                 .build();
-        WriteCall write = new WriteCall(waiting, call, (caller, ignored, result) -> {
+        WriteCall write = new WriteCall(waiting, call, (context, ignored, result) -> {
             runningCount.incrementAndGet();
-            Revocation.begin(call.member(), caller, request, new Running(runningCount, result));
+            Revocation.begin(call.member(), context, request, new Running(runningCount, result));
         });
         if (comesAlone(call.ticket())) {
             write.propose(entry, WriteCost.ONE, answer);

@@ -6,10 +6,11 @@ import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.internal.door.Handler;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.trace.Trace;
 import io.jangada.server.trace.Traces;
 import io.jangada.server.trace.internal.KeptTrace;
@@ -36,11 +37,11 @@ public record TraceService(Traces traces, AccessGuard access) implements Bindabl
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(NAME)
-                .addMethod(LIST, ServerCalls.asyncUnaryCall(this::list)).build();
+                .addMethod(LIST, Handler.unary(this::list)).build();
     }
 
     void list(StringValue kind, StreamObserver<StringValue> out) {
-        Caller caller = Caller.current();
+        Caller caller = RequestContext.of(out).caller();
         boolean seesAll = access.refusal(caller, kind).isEmpty();
         List<KeptTrace> all = kind.getValue().equals("recent")
                 ? traces.store().recent()

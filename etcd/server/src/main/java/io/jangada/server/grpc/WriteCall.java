@@ -3,9 +3,9 @@ package io.jangada.server.grpc;
 
 import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.InternalRaftRequest;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.admission.WriteCost;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.scheduler.Turn;
@@ -24,7 +24,6 @@ final class WriteCall {
     private final WaitingWrites waiting;
     private final ScheduledCall<?> call;
     private final Proposing proposing;
-    private final Caller caller = Caller.current();
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEEDS_MEMORY);
     private @Nullable ResponseMemory memory;
     private boolean hasWaited;
@@ -36,12 +35,11 @@ final class WriteCall {
     /** Takes a request through the log, with one entry or with several. */
     @FunctionalInterface
     interface Proposing {
-        void propose(Caller caller, InternalRaftRequest request, LocalMember.Answer answer);
+        void propose(RequestContext call, InternalRaftRequest request, LocalMember.Answer answer);
     }
 
-    /** Must be called while the call starts. */
     WriteCall(WaitingWrites waiting, ScheduledCall<?> call) {
-        this(waiting, call, call.member()::propose);
+        this(waiting, call, call.member()::proposeFor);
     }
 
     WriteCall(WaitingWrites waiting, ScheduledCall<?> call, Proposing proposing) {
@@ -68,7 +66,7 @@ final class WriteCall {
             return;
         }
         Ticket ticket = call.ticket();
-        long bytes = (long) request.getSerializedSize() + caller.user().length();
+        long bytes = (long) request.getSerializedSize() + call.caller().user().length();
         Lane lane = cost.lane(bytes);
         long amount = cost.amount(bytes, ticket.capacity(lane));
         long amountInFlight = cost.amountInFlight(bytes, ticket.capacity(lane));
@@ -84,7 +82,7 @@ final class WriteCall {
         }
         beginWait();
         ticket.ask(lane, amount, call.loop(), turn -> {
-            call.context().run(Unexpected.guarded(() -> begin.accept(turn), call.out()));
+            call.guarded(() -> begin.accept(turn)).run();
             pace.step(ticket); // For the writes behind this one.
         });
         pace.step(ticket);
@@ -94,7 +92,7 @@ final class WriteCall {
         if (!hasWaited) {
             hasWaited = true;
             waiting.add(this);
-            call.context().addListener(over -> waiting.remove(this), Runnable::run);
+            call.context().whenOver(() -> waiting.remove(this));
         }
     }
 
@@ -136,7 +134,7 @@ final class WriteCall {
             boolean isProposed = false;
             try {
                 if (stage.compareAndSet(Stage.NEEDS_TURN, Stage.PROPOSED)) {
-                    proposing.propose(caller, request, this);
+                    proposing.propose(call.context(), request, this);
                     isProposed = true;
                 }
             } finally {

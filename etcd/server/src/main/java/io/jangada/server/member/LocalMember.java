@@ -19,11 +19,11 @@ import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.RequestTrace.Way;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * This member, as the services see it. They look up its parts here, and pass proposals and linearizable reads to its Raft group.
@@ -53,8 +53,8 @@ public final class LocalMember {
     private final ReadPermits permits;
 
     /** A request on its way into the log. It arrived in {@code term}, at {@code begunNanos}. */
-    private record Proposal(Bytes command, long term, long begunNanos, Caller caller,
-            RequestTrace trace, Backlog backlog) {}
+    private record Proposal(Bytes command, long term, long begunNanos, RequestContext call,
+            Backlog backlog) {}
 
     /** Receives the outcome of a proposal. A loop calls one of the methods, once; they must not block it. */
     public interface Answer {
@@ -195,7 +195,11 @@ public final class LocalMember {
     /**
      * Proposes {@code request} for the {@linkplain Caller#current caller} that this thread serves. Without a leader it waits, up to the
      * request timeout.
+     *
+     * @deprecated name the caller
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public void propose(InternalRaftRequest request, Answer answer) {
         propose(Caller.current(), request, answer);
     }
@@ -205,6 +209,13 @@ public final class LocalMember {
      * or if too many proposals have no result yet.
      */
     public void propose(Caller caller, InternalRaftRequest request, Answer answer) {
+        RequestContext call = RequestContext.ambient();
+        proposeFor(call.as(caller), request, RequestTracer.carry(call.timing().trace(), answer));
+    }
+
+    /** The same for a client's {@code call}. Not API: the context has an internal type. */
+    public void proposeFor(RequestContext call, InternalRaftRequest request, Answer answer) {
+        Caller caller = call.caller();
         RaftStatus status = node.status();
         Backlog backlog = hasPriority(caller, request) ? withPriority : usual;
         if (backlog.isFull(status.commit() - status.applied())) {
@@ -221,9 +232,8 @@ public final class LocalMember {
         }
         backlog.add(encoded.length);
         long now = clock.nanos();
-        RequestTrace trace = tracer.begin(Way.PROPOSAL, caller, now);
-        attempt(new Proposal(Bytes.wrap(encoded), status.term(), now, caller, trace, backlog),
-                answer);
+        tracer.begin(call, Way.PROPOSAL, now);
+        attempt(new Proposal(Bytes.wrap(encoded), status.term(), now, call, backlog), answer);
     }
 
     /**
@@ -237,31 +247,26 @@ public final class LocalMember {
     private void attempt(Proposal proposal, Answer answer) {
         var ignored = node.propose(proposal.command()).whenComplete((result, failure) -> {
             proposal.backlog().remove(proposal.command().size(), result);
-            Answer traced = RequestTracer.carry(endTrace(proposal, result), answer);
+            tracer.end(proposal.call(), Way.PROPOSAL, proposal.begunNanos(),
+                    result instanceof ProposalResult.Applied<?> done ? done.id().index() : 0);
             if (failure != null) {
-                traced.failed(EtcdError.STOPPED);
+                answer.failed(EtcdError.STOPPED);
                 return;
             }
             switch (result) {
                 case ProposalResult.Applied<ApplyResult> applied ->
-                    answer(applied.result(), traced);
+                    answer(applied.result(), answer);
                 case ProposalResult.Refused<ApplyResult> refused -> {
-                    if (retries.maybeReserve(refused.reason(), traced, proposal.begunNanos())) {
+                    if (retries.maybeReserve(refused.reason(), answer, proposal.begunNanos())) {
                         proposal.backlog().add(proposal.command().size());
                         retries.schedule(answer, proposal.begunNanos(),
                                 once -> attempt(proposal, once));
                     }
                 }
-                case ProposalResult.Unknown<ApplyResult> unknown -> traced.failed(
+                case ProposalResult.Unknown<ApplyResult> unknown -> answer.failed(
                         GroupErrors.unknown(unknown.cause(), proposal.term(), node.status()));
             }
         });
-    }
-
-    private RequestTrace endTrace(Proposal proposal, @Nullable ProposalResult<?> result) {
-        long index = result instanceof ProposalResult.Applied<?> applied ? applied.id().index() : 0;
-        return tracer.end(proposal.trace(), Way.PROPOSAL, proposal.caller(), proposal.begunNanos(),
-                index);
     }
 
     private static void answer(ApplyResult result, Answer answer) {
@@ -284,11 +289,22 @@ public final class LocalMember {
 
     /** Runs {@code read} on the apply loop once the store is at least as new as this call, or {@code failed} if that is impossible. */
     public void readIndex(Runnable read, Consumer<EtcdError> failed) {
-        permits.whenPermitted(node::readIndex, read, failed);
+        readIndexFor(RequestContext.ambient(), RequestTrace.carry(read), failed);
     }
 
     /** Like {@link #readIndex(Runnable, Consumer)}, but {@code reader} runs {@code read}, which need not queue on the apply loop. */
     public void readIndex(Executor reader, Runnable read, Consumer<EtcdError> failed) {
-        permits.whenPermitted(() -> node.readIndex(reader), read, failed);
+        readIndexFor(RequestContext.ambient(), reader, RequestTrace.carry(read), failed);
+    }
+
+    /** Like {@link #readIndex(Runnable, Consumer)}, for a client's {@code call}. Not API: the context has an internal type. */
+    public void readIndexFor(RequestContext call, Runnable read, Consumer<EtcdError> failed) {
+        permits.whenPermitted(call, node::readIndex, read, failed);
+    }
+
+    /** Like {@link #readIndex(Executor, Runnable, Consumer)}, for a client's {@code call}. Not API either. */
+    public void readIndexFor(RequestContext call, Executor reader, Runnable read,
+            Consumer<EtcdError> failed) {
+        permits.whenPermitted(call, () -> node.readIndex(reader), read, failed);
     }
 }

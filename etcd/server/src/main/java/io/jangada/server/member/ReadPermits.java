@@ -3,9 +3,8 @@ package io.jangada.server.member;
 
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.trace.RequestTrace;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.trace.RequestTrace.Way;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +28,11 @@ final class ReadPermits {
     }
 
     /** Asks for {@code permit}, and then runs {@code read} or {@code failed} on the thread that completes it. */
-    void whenPermitted(Supplier<CompletableFuture<ReadResult>> permit, Runnable read,
+    void whenPermitted(RequestContext call, Supplier<CompletableFuture<ReadResult>> permit,
+            Runnable read,
             Consumer<EtcdError> failed) {
         long begunNanos = clock.nanos();
-        Caller caller = Caller.current();
-        RequestTrace begun = tracer.begin(Way.READ, caller, begunNanos);
+        tracer.begin(call, Way.READ, begunNanos);
         var ignored = permit.get().whenComplete((result, failure) -> {
             if (clock.nanos() - begunNanos > SLOW_READ_NANOS) {
                 slow.increment();
@@ -42,13 +41,9 @@ final class ReadPermits {
                 failed.accept(EtcdError.STOPPED);
                 return;
             }
-            RequestTrace trace = tracer.end(begun, Way.READ, caller, begunNanos,
+            tracer.end(call, Way.READ, begunNanos,
                     result instanceof ReadResult.Ready(long index) ? index : 0);
-            if (trace == RequestTrace.NONE) {
-                finish(result, read, failed);
-            } else {
-                trace.context().run(() -> finish(result, read, failed));
-            }
+            finish(result, read, failed);
         });
     }
 

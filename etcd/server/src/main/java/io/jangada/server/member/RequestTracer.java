@@ -3,8 +3,8 @@ package io.jangada.server.member;
 
 import com.google.protobuf.MessageLite;
 import io.jangada.raftnode.Clock;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.member.LocalMember.Answer;
 import io.jangada.server.trace.Moment;
 import io.jangada.server.trace.RequestTrace;
@@ -27,36 +27,33 @@ final class RequestTracer {
         this.untracedNanosMax = slowRequestThreshold.toNanos() / THRESHOLD_DIVISOR;
     }
 
-    /** Records that the request of this thread enters the group. Returns its trace, or {@link RequestTrace#NONE}. */
-    RequestTrace begin(Way way, Caller caller, long nowNanos) {
-        RequestTrace trace = RequestTrace.current();
+    /** Records that a request of {@code call} enters the group. */
+    void begin(RequestContext call, Way way, long nowNanos) {
+        RequestTrace trace = call.timing().trace();
         if (trace != RequestTrace.NONE) {
-            trace.begin(way, caller.user(), Moment.here(nowNanos));
+            trace.begin(way, call.caller().user(), Moment.here(nowNanos));
         }
-        return trace;
     }
 
     /**
-     * Records that a request leaves the group. Returns its trace, which may be new, or {@link RequestTrace#NONE}.
+     * Records that the request leaves the group.
      *
-     * @param begun the result of {@link #begin}, which got the same way, caller and time
      * @param index the index of the entry or of the read; 0 if the request failed
      */
-    RequestTrace end(RequestTrace begun, Way way, Caller caller, long begunNanos, long index) {
+    void end(RequestContext call, Way way, long begunNanos, long index) {
         long nowNanos = clock.nanos();
-        RequestTrace trace = begun;
-        if (trace == RequestTrace.NONE) {
-            if (nowNanos - begunNanos <= untracedNanosMax) {
-                return RequestTrace.NONE;
-            }
-            trace = new RequestTrace();
-            trace.begin(way, caller.user(), new Moment(begunNanos, ""));
+        RequestTrace trace = call.timing().trace();
+        if (trace != RequestTrace.NONE) {
+            trace.end(index, Moment.here(nowNanos));
+        } else if (nowNanos - begunNanos > untracedNanosMax) {
+            RequestTrace late = new RequestTrace();
+            late.begin(way, call.caller().user(), new Moment(begunNanos, ""));
+            late.end(index, Moment.here(nowNanos));
+            call.timing().becameSlow(late);
         }
-        trace.end(index, Moment.here(nowNanos));
-        return trace;
     }
 
-    /** Wraps {@code answer}, so that it runs with {@code trace} in gRPC's context. The code that makes the timeline looks there. */
+    /** Wraps {@code answer}, so that it runs with {@code trace} in gRPC's context. Programs that wire the services themselves look there. */
     static Answer carry(RequestTrace trace, Answer answer) {
         return trace == RequestTrace.NONE ? answer : new TracedAnswer(trace, answer);
     }

@@ -6,7 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 
 /**
- * The times that a member records while it serves one request, for the request's timeline. gRPC's context carries them. The threads that serve
+ * The times that a member records while it serves one request, for the request's timeline. The call's context carries them. The threads that serve
  * the request write them, one after the other.
  *
  * <p>If the client wants a timeline, the trace exists from the start. For other requests it is made only if the request turns out to be

@@ -10,7 +10,7 @@ import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.auth.AccessGuard;
-import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.member.LocalMember;
 
 /** The Watch service. Each call is one stream with any number of watchers, which run on the watch loop. */
@@ -64,7 +64,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
         WatchStream stream = new WatchStream(member, hub, loop,
                 (ServerCallStreamObserver<WatchResponse>) out, access, streams, messages,
-                Ticket.current());
+                RequestContext.of(out));
         return stream.requests();
     }
 

@@ -21,6 +21,8 @@ import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.Permit;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayList;
@@ -62,6 +64,7 @@ final class WatchStream {
     private final WatchStreams all;
     private final EventMessages messages;
     private final Ticket ticket;
+    private final Permit permit;
     private final EventTurns turns;
     private final Map<Long, Watcher> watchers = new TreeMap<>();
     private final ProgressRequests progress;
@@ -74,9 +77,10 @@ final class WatchStream {
 
     WatchStream(LocalMember member, WatchHub hub, EventLoop loop,
             ServerCallStreamObserver<WatchResponse> out, AccessGuard access,
-            WatchStreams all, EventMessages messages, Ticket ticket) {
+            WatchStreams all, EventMessages messages, RequestContext call) {
         this.messages = messages;
-        this.ticket = ticket;
+        this.ticket = call.ticket();
+        this.permit = call.permit();
         this.turns = new EventTurns(ticket, loop, out::isReady);
         this.member = member;
         this.hub = hub;
@@ -99,8 +103,8 @@ final class WatchStream {
         return new StreamObserver<>() {
             @Override
             public void onNext(WatchRequest request) {
-                Caller caller = Caller.current();
-                Optional<EtcdError> refusal = AccessGuard.currentRefusal();
+                Caller caller = permit.caller();
+                Optional<EtcdError> refusal = permit.refusalInStream();
                 long bytes = REQUEST_BYTES + (long) request.getSerializedSize();
                 ticket.hold(bytes);
                 loop.execute(() -> {

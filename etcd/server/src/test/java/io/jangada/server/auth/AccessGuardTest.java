@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -37,9 +36,13 @@ import io.jangada.api.lock.LockGrpc;
 import io.jangada.api.lock.LockRequest;
 import io.jangada.mvcc.ApplyBatch;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.EventQueue;
+import io.jangada.server.internal.door.Permit;
+import io.jangada.server.internal.methods.MethodTable;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the guard's work besides the decision itself: waiting, checking again, and passing on the caller. */
+@SuppressWarnings("deprecation") // Deprecated, but released: it has to keep working.
 final class AccessGuardTest {
     private static final RangeRequest READ = RangeRequest.newBuilder().setKey(utf8("b")).build();
     private static final PutRequest WRITE = PutRequest.newBuilder().setKey(utf8("w")).build();
@@ -81,7 +85,6 @@ final class AccessGuardTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // Deprecated, but released: it has to keep working.
     void serviceMayForwardTheToken() {
         Metadata headers = asUser();
         Metadata handedOn = new Metadata();
@@ -196,8 +199,11 @@ final class AccessGuardTest {
     @Test
     void callerFollowsTheRevisionWhileItsTokenIsValid() throws Exception {
         Caller first = new Caller("u", fixture.auth.state().revision());
-        var caller = Context.ROOT.withValues(Caller.KEY, first, Credential.Headers.KEY,
-                new Credential.Token(fixture.token("u"))).call(fixture.guard::currentCaller);
+        var put = KVGrpc.getPutMethod();
+        Permit permit = fixture.guard.permits().of(MethodTable.of(put), new FakeCall<>(put),
+                asUser());
+        permit.check(WRITE, new EventQueue(failure -> {}), () -> {}, refusal -> {});
+        Supplier<Caller> caller = permit::renewedCaller;
         fixture.apply(newPassword("o"));
         assertThat(caller.get()).isEqualTo(new Caller("u", first.authRevision() + 1));
         fixture.apply(newPassword("u"));

@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A call without a network, together with its service. The service records the messages and their callers. */
+@SuppressWarnings("deprecation") // Deprecated, but released: it has to keep working.
 final class FakeCall<A, B> extends ServerCall<A, B> implements ServerCallHandler<A, B> {
     final List<A> received = new ArrayList<>();
     final List<Caller> callers = new ArrayList<>();

@@ -16,6 +16,8 @@ import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.health.HealthGrpc;
 import io.jangada.api.lock.LockGrpc;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +45,7 @@ final class RulesTest {
     @ParameterizedTest
     @MethodSource("methods")
     void everyMethodHasAnAccessRule(String method) {
-        assertThat(Rules.of(method)).isPresent();
+        assertThat(MethodTable.of(method).permission()).isNotEqualTo(ApiMethod.Permission.NOBODY);
     }
 
     @ParameterizedTest

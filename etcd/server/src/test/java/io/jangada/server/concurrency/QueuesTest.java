@@ -100,11 +100,13 @@ class QueuesTest {
     }
 
     private long lease() {
-        return get(queues.here().grant(LeaseGrantRequest.newBuilder().setTTL(600).build())).getID();
+        return get(queues.servicesFor(new StreamClient<>())
+                .grant(LeaseGrantRequest.newBuilder().setTTL(600).build())).getID();
     }
 
     private void delete(ByteString key) {
-        assertThat(get(queues.here().delete(DeleteRangeRequest.newBuilder().setKey(key).build()))
+        assertThat(get(queues.servicesFor(new StreamClient<>())
+                .delete(DeleteRangeRequest.newBuilder().setKey(key).build()))
                 .getDeleted()).isEqualTo(1);
     }
 

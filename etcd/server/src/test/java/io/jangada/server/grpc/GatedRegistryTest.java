@@ -22,6 +22,7 @@ import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.http.ClientPortNegotiator;
 import io.jangada.server.http.ConnectionLimit;
 import io.jangada.server.internal.compat.Placeholders;
+import io.jangada.server.internal.door.RequestContext;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.io.IOException;
@@ -142,7 +143,8 @@ class GatedRegistryTest {
         registry.open(List.of(new KVGrpc.KVImplBase() {
             @Override
             public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
-                new Placeholders(answers).of(out, RangeResponse.getDefaultInstance())
+                new Placeholders(answers)
+                        .of(RequestContext.of(out), out, RangeResponse.getDefaultInstance())
                         .complete(new LongAnswer() {
                             @Override
                             public int bytes() {

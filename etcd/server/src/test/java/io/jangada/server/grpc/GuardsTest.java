@@ -25,6 +25,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the guards that refuse calls before a service sees them. */
+@SuppressWarnings("deprecation") // Deprecated, but released: it has to keep working.
 class GuardsTest {
     private final List<Object> served = new ArrayList<>();
     private final List<Status> closes = new ArrayList<>();
@@ -108,7 +109,6 @@ class GuardsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // The released guard keeps working.
     void probesAreNotRateLimited() {
         RateGuard rates = new RateGuard(new ClientLimits(1, 1, 1, Duration.ZERO, 0, 1, Map.of()),
                 () -> 0);

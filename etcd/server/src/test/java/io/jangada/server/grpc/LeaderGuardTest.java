@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // Deprecated, but released: it has to keep working.
 class LeaderGuardTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 

@@ -7,7 +7,6 @@ import static io.jangada.server.apply.AppliedLog.put;
 import static io.jangada.server.apply.AppliedLog.revoke;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Context;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.api.etcd.LeaseLeasesRequest;
@@ -69,8 +68,8 @@ class LeaseTurnsTest {
     }
 
     private static <T> List<T> call(Ticket ticket, Consumer<StreamClient<T>> method) {
-        StreamClient<T> client = new StreamClient<>();
-        Context.current().withValue(Ticket.KEY, ticket).run(() -> method.accept(client));
+        StreamClient<T> client = new StreamClient<>(ticket);
+        method.accept(client);
         return client.told();
     }
 

@@ -127,7 +127,7 @@ final class ScheduledMember {
     <A, B extends MessageLite> TicketClient<B> call(String client,
             BiConsumer<A, StreamObserver<B>> method, A request) {
         TicketClient<B> call = new TicketClient<>(open(client));
-        call.start(() -> method.accept(request, call));
+        method.accept(request, call);
         return call;
     }
 

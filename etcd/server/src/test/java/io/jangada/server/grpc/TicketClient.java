@@ -10,7 +10,8 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.answer.internal.AnswerStream;
+import io.jangada.server.internal.door.CallTransport;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.scheduler.Turn;
 import java.util.ArrayDeque;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** A client with its transport. It counts responses on its ticket as a client port does. */
 final class TicketClient<T extends MessageLite> extends ServerCallStreamObserver<T>
         implements
-            AnswerStream.Transport {
+            CallTransport,
+            RequestContext.Carrier {
     final Ticket ticket;
     final List<T> responses = new ArrayList<>();
     private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
@@ -38,8 +40,9 @@ final class TicketClient<T extends MessageLite> extends ServerCallStreamObserver
         this.ticket = ticket;
     }
 
-    void start(Runnable call) {
-        lifetime.withValues(Ticket.KEY, ticket, AnswerStream.TRANSPORT, this).run(call);
+    @Override
+    public RequestContext context() {
+        return new RequestContext(lifetime, ticket, this);
     }
 
     /** The only response of a call that has succeeded. */

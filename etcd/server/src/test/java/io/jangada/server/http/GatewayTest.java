@@ -18,12 +18,12 @@ import io.jangada.api.etcd.WatchResponse;
 import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.grpc.GatedRegistry;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Capacities;
 import io.jangada.server.internal.scheduler.ClientName;
 import io.jangada.server.internal.scheduler.Lane;
@@ -455,7 +455,7 @@ class GatewayTest {
 
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> out) {
-            ticket = Ticket.current();
+            ticket = RequestContext.of(out).ticket();
             values.add(request.getValue());
             puts.add(out);
         }
@@ -468,7 +468,7 @@ class GatewayTest {
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
             if (isLong) {
-                AnswerStream.TRANSPORT.get().replaceMessage(this);
+                Objects.requireNonNull(RequestContext.of(out).transport()).replaceMessage(this);
             }
             out.onNext(isLong ? RangeResponse.getDefaultInstance() : LIST);
             out.onCompleted();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
-import io.grpc.Context;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -16,13 +15,13 @@ import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.jangada.network.Warnings;
 import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.internal.Sizes;
+import io.jangada.server.internal.door.CallTransport;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Capacities;
 import io.jangada.server.internal.scheduler.Scheduler;
-import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.transport.ClientChannels;
 import io.jangada.server.internal.transport.ConnectionErrors;
 import io.jangada.server.internal.transport.Http2Calls;
@@ -47,6 +46,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -83,7 +83,11 @@ class Http2ServerTest {
     private boolean fails;
     private int receivedBytes;
 
-    private record Served(ServerCall<BytesValue, BytesValue> call, Context context) {}
+    private record Served(ServerCall<BytesValue, BytesValue> call, RequestContext context) {
+        CallTransport transport() {
+            return Objects.requireNonNull(context.transport());
+        }
+    }
 
     Http2ServerTest() {
         var services = new Services(new HandlerRegistry() {
@@ -119,7 +123,7 @@ class Http2ServerTest {
                 .hasSameSizeAs(calls);
         assertThat(scheduler.load().lanes())
                 .allMatch(lane -> lane.used() == 0 && lane.waiting() == 0);
-        assertThat(calls).allMatch(served -> served.context.isCancelled());
+        assertThat(calls).allMatch(served -> served.context.lifetime().isCancelled());
         assertThat(memory.metric().usedDirectMemory()).isZero();
     }
 
@@ -271,7 +275,7 @@ class Http2ServerTest {
         Served served = answering("/etcdserverpb." + method);
         send(1, message(1), hasArrived);
 
-        Ticket.KEY.get(served.context).hold(2 << 20);
+        served.context.ticket().hold(2 << 20);
         served.call.sendMessage(value(1));
         served.call.close(Status.OK, new Metadata());
         exchange();
@@ -314,7 +318,7 @@ class Http2ServerTest {
         Served served = answering(WATCH);
         served.call.sendMessage(value(200_000));
         exchange();
-        AnswerStream.TRANSPORT.get(served.context).reset();
+        served.transport().reset();
         served.call.sendMessage(value(200_000));
         exchange();
         assertThat(frames).containsExactly("reset 2");
@@ -577,7 +581,7 @@ class Http2ServerTest {
     }
 
     private ServerCall.Listener<BytesValue> serve(ServerCall<BytesValue, BytesValue> call) {
-        calls.add(new Served(call, Context.current()));
+        calls.add(new Served(call, RequestContext.ambient()));
         call.request(wanted);
         return new ServerCall.Listener<>() {
             @Override
@@ -620,7 +624,7 @@ class Http2ServerTest {
         Queue<Consumer<ByteString>> asked = new ArrayDeque<>();
         Served served = answering(RANGE);
         send(1, message(0), true);
-        AnswerStream.TRANSPORT.get(served.context).replaceMessage(new LongAnswer() {
+        served.transport().replaceMessage(new LongAnswer() {
             @Override
             public int bytes() {
                 return 200_000;

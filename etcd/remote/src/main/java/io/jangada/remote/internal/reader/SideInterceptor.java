@@ -11,7 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.api.etcd.KVGrpc;
-import io.jangada.server.internal.standby.StandbyGuard;
+import io.jangada.server.internal.door.Restrictions;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -42,7 +42,7 @@ record SideInterceptor(String side, long timeoutMillis,
             public void start(Listener<A> listener, Metadata headers) {
                 headers.put(NEEDS_LEADER, "true");
                 if (method.equals(KVGrpc.getRangeMethod())) {
-                    headers.put(StandbyGuard.READS_UNFINISHED, "true");
+                    headers.put(Restrictions.READS_UNFINISHED, "true");
                 }
                 super.start(new SimpleForwardingClientCallListener<>(listener) {
                     @Override

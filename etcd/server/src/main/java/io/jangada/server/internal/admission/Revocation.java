@@ -7,8 +7,8 @@ import io.jangada.api.etcd.LeaseRevokePart;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.LeaseRevokeResponse;
 import io.jangada.api.etcd.TxnResponse;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.member.LocalMember;
 
 /**
@@ -17,20 +17,20 @@ import io.jangada.server.member.LocalMember;
  *
  * @param grantIndexMax the index of the entry that has deleted the first keys; 0 before that
  */
-public record Revocation(LocalMember member, Caller caller, LeaseRevokeRequest request,
+public record Revocation(LocalMember member, RequestContext call, LeaseRevokeRequest request,
         long grantIndexMax, LocalMember.Answer answer) implements LocalMember.Answer {
 
-    /** Revokes a lease for {@code caller}. Any thread. */
-    public static void begin(LocalMember member, Caller caller, LeaseRevokeRequest request,
+    /** Revokes a lease for {@code call}. Any thread. */
+    public static void begin(LocalMember member, RequestContext call, LeaseRevokeRequest request,
             LocalMember.Answer answer) {
-        new Revocation(member, caller, request, 0, answer).propose();
+        new Revocation(member, call, request, 0, answer).propose();
     }
 
     private void propose() {
         RevocationAdmission.nextEntry(member,
                 InternalRaftRequest.newBuilder().setLeaseRevoke(request)
                         .setGrantIndexMax(grantIndexMax).build(),
-                next -> member.propose(caller, next, this), this::failed);
+                next -> member.proposeFor(call, next, this), this::failed);
     }
 
     @Override
@@ -43,7 +43,7 @@ public record Revocation(LocalMember member, Caller caller, LeaseRevokeRequest r
     }
 
     private void continueAfter(long index) {
-        new Revocation(member, caller, request, grantIndexMax == 0 ? index : grantIndexMax, answer)
+        new Revocation(member, call, request, grantIndexMax == 0 ? index : grantIndexMax, answer)
                 .propose();
     }
 

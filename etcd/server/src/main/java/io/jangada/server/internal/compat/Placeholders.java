@@ -3,11 +3,11 @@ package io.jangada.server.internal.compat;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.answer.internal.AnswerStream;
+import io.jangada.server.internal.door.RequestContext;
 
 /**
  * Gives a call without a transport a stream that sends the placeholders of {@code answers}. Immutable.
@@ -17,23 +17,23 @@ import io.jangada.server.answer.internal.AnswerStream;
 @Deprecated
 public record Placeholders(LongAnswers answers) implements AnswerStream.Source {
     @Override
-    public <T extends Message> AnswerStream of(StreamObserver<T> out, T empty) {
-        if (AnswerStream.TRANSPORT.get() != null) {
-            return AnswerStream.ofTransport(out, empty);
+    public <T extends Message> AnswerStream of(RequestContext call, StreamObserver<T> out,
+            T empty) {
+        if (call.transport() != null) {
+            return AnswerStream.ofTransport(call, out, empty);
         }
-        Context call = Context.current();
         return new AnswerStream() {
             @Override
             public void complete(LongAnswer answer) {
                 LongAnswers.Note placeholder = answers.announce(answer);
-                call.addListener(over -> answers.forget(placeholder.number()), Runnable::run);
+                call.whenOver(() -> answers.forget(placeholder.number()));
                 send(placeholder.message().getUnknownFields());
                 out.onCompleted();
             }
 
             @Override
             public void reset() {
-                call.run(() -> answers.reset().ifPresent(this::send));
+                call.lifetime().run(() -> answers.reset().ifPresent(this::send));
             }
 
             @SuppressWarnings("unchecked") // A message's builder builds its own type.

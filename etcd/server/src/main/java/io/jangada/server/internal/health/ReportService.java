@@ -9,11 +9,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.internal.SpaceRequest;
 import io.jangada.api.internal.SpaceResponse;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.internal.door.Handler;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.load.ClientOrder;
 import io.jangada.server.internal.load.RecentClients;
 import io.jangada.server.internal.load.TopClients;
@@ -71,22 +72,21 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
         return new Methods(this, isAdministrator, scans);
     }
 
-    /* The registry serves a method only if the class declares one with its name. */
     private record Methods(ReportService reports,
             Predicate<Caller> isAdministrator, SpaceService scans) implements BindableService {
         @Override
         public ServerServiceDefinition bindService() {
             return ServerServiceDefinition.builder(NAME)
                     .addMethod(FINDINGS,
-                            ServerCalls.asyncUnaryCall((ignored, out) -> findings(out)))
-                    .addMethod(LEVELS, ServerCalls.asyncUnaryCall((ignored, out) -> levels(out)))
-                    .addMethod(CLIENTS, ServerCalls.asyncUnaryCall(this::clients))
-                    .addMethod(SPACE, ServerCalls.asyncUnaryCall(this::space))
+                            Handler.unary((ignored, out) -> findings(out)))
+                    .addMethod(LEVELS, Handler.unary((ignored, out) -> levels(out)))
+                    .addMethod(CLIENTS, Handler.unary(this::clients))
+                    .addMethod(SPACE, Handler.unary(this::space))
                     .build();
         }
 
         void findings(StreamObserver<StringValue> out) {
-            Caller caller = Caller.current();
+            Caller caller = RequestContext.of(out).caller();
             send(reports.checkup.afterTrials().thenApply(
                     report -> isAdministrator.test(caller) ? report.forAdministrator() : report)
                     .thenApply(report -> report.json().toString()), out);

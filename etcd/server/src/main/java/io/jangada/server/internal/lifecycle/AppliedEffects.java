@@ -12,7 +12,7 @@ import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.config.CompactionPace;
 import io.jangada.server.corruption.CorruptionChecker;
 import io.jangada.server.internal.Loggers;
-import io.jangada.server.internal.standby.StandbyGuard;
+import io.jangada.server.internal.door.Restrictions;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.metrics.StoreMetrics;
 import java.util.List;
@@ -28,13 +28,13 @@ import org.slf4j.Logger;
  * @param pace of compaction
  * @param leases measures the time of leases
  * @param corruption compares the members' data
- * @param standby refuses some calls while the cluster is a standby
+ * @param restrictions refuse some calls while the cluster is a standby
  * @param metrics counts compactions, leases and commits
  * @param clock measures compactions
  * @param largeEntries acts if an entry needs more memory than this member has
  */
 record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, CompactionPace pace,
-        LeaseKeeper leases, CorruptionChecker corruption, StandbyGuard standby,
+        LeaseKeeper leases, CorruptionChecker corruption, Restrictions restrictions,
         StoreMetrics metrics,
         Clock clock, LargeEntries largeEntries) implements ApplyObserver {
 
@@ -109,7 +109,12 @@ record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, 
     @Override
     public void standbyChanged() {
         StandbyRecord now = StoredStandby.of(store);
-        standby.set(now);
+        if (now.getSource() != restrictions.standby().getSource()) {
+            Loggers.SERVER.info(now.getSource() == 0
+                    ? "cluster is open for writes"
+                    : "cluster is a standby source-cluster-id=" + Long.toHexString(now.getSource()));
+        }
+        restrictions.setStandby(now);
         leases.standby(now.getSource() != 0);
     }
 

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
-import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
@@ -13,32 +13,28 @@ import io.jangada.server.auth.Tokens;
 import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.backup.SnapshotStreams;
 import io.jangada.server.calls.internal.LazyMember;
-import io.jangada.server.calls.internal.ReaderGuard;
 import io.jangada.server.concurrency.ElectionService;
 import io.jangada.server.concurrency.LockService;
 import io.jangada.server.concurrency.QueueAccess;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.TlsConfig;
 import io.jangada.server.corruption.CorruptionChecker;
-import io.jangada.server.grpc.ApiVersionGuard;
 import io.jangada.server.grpc.AuthService;
 import io.jangada.server.grpc.Authentication;
 import io.jangada.server.grpc.ClusterService;
-import io.jangada.server.grpc.CorruptGuard;
 import io.jangada.server.grpc.HealthService;
 import io.jangada.server.grpc.KvService;
-import io.jangada.server.grpc.LeaderGuard;
-import io.jangada.server.grpc.LearnerGuard;
 import io.jangada.server.grpc.LeaseService;
 import io.jangada.server.grpc.LongRanges;
 import io.jangada.server.grpc.MaintenanceService;
 import io.jangada.server.grpc.Quota;
-import io.jangada.server.grpc.SlowRequests;
 import io.jangada.server.grpc.TraceService;
+import io.jangada.server.internal.door.FrontDoor;
+import io.jangada.server.internal.door.OpenStreams;
+import io.jangada.server.internal.door.RequestTimer;
+import io.jangada.server.internal.door.Restrictions;
 import io.jangada.server.internal.health.ReportService;
-import io.jangada.server.internal.lifecycle.Guards.Guard;
 import io.jangada.server.internal.space.SpaceService;
-import io.jangada.server.internal.standby.StandbyGuard;
 import io.jangada.server.internal.standby.StandbyService;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.member.LocalMember;
@@ -49,12 +45,11 @@ import io.jangada.server.watch.WatchService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
-/** The services that clients can call on a member, and the interceptors that check each call. The starting thread creates them. */
+/** The services that clients can call on a member, behind its front door. The starting thread creates them. */
 final class ClientServices implements AutoCloseable {
-    private final List<BindableService> services;
-    private final Guards guards;
+    private final List<ServerServiceDefinition> services;
     private final AccessGuard access;
     private final Passwords passwords;
     private final SnapshotStreams snapshots;
@@ -69,8 +64,7 @@ final class ClientServices implements AutoCloseable {
      * @param auth users and roles
      * @param tokens authenticate the callers
      * @param leader answers questions that only the leader can answer
-     * @param corrupt stops a member with a CORRUPT alarm from serving
-     * @param standby refuses some calls while the cluster is a standby
+     * @param restrictions stop a corrupt member or a standby from serving some methods
      * @param corruption has the hashes of compacted history
      * @param peers asks the other members
      * @param traces the timelines of requests
@@ -80,7 +74,7 @@ final class ClientServices implements AutoCloseable {
      * @param lazy learns of readers
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
-            CorruptGuard corrupt, StandbyGuard standby,
+            Restrictions restrictions,
             CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
             Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy) {}
 
@@ -101,54 +95,43 @@ final class ClientServices implements AutoCloseable {
         access = new AccessGuard(auth, member.store(), parts.tokens(),
                 member::readIndex,
                 config.tls().users() == TlsConfig.CertificateUse.USER
-                        ? call -> CertificateUser.of(call).or(ConsoleCertificate::current)
+                        ? call -> CertificateUser.of(call).or(() -> ConsoleCertificate.of(call))
                         : call -> Optional.empty());
         KvService kv = new KvService(member, quota, ranges, access, threads.clientLoops());
         EventLoop watches = new RequestLoop(threads.watchLoop());
         watch = new WatchService(member, hub, watches, access);
         auth.onChange(watch::lookAgain);
-        auth.onChange(() -> threads.serverLoop().execute(access::lookAgain));
+        auth.onChange(() -> threads.serverLoop().execute(parts.restrictions().streams()::endUnpermitted));
         QueueAccess queues = new QueueAccess(member, hub, watches, kv, lease, access);
-        services = List.of(kv, lease, watch,
-                new AuthService(member, auth, passwords, authentication),
-                new LockService(queues), new ElectionService(queues),
-                new ClusterService(member, platform.wallClock(), parts.leader()),
-                new MaintenanceService(member, snapshots,
-                        parts.corruption()::hashBeforeCompaction),
-                new HealthService(member), new StandbyService(member, auth),
-                new TraceService(parts.traces(), access),
-                parts.reports().service(access::isRoot, space),
-                ProtoReflectionServiceV1.newInstance());
+        services = Stream.of(Handlers.of(kv),
+Handlers.of(lease),
+Handlers.of(watch),
+Handlers.of(new AuthService(member, auth, passwords, authentication)),
+Handlers.of(new LockService(queues)),
+Handlers.of(new ElectionService(queues)),
+Handlers.of(new ClusterService(member, platform.wallClock(), parts.leader())),
+Handlers.of(new MaintenanceService(member, snapshots,
+                        parts.corruption()::hashBeforeCompaction)),
+new HealthService(member).bindService(),
+Handlers.of(new StandbyService(member, auth)),
+new TraceService(parts.traces(), access).bindService(),
+parts.reports().service(access::isRoot, space).bindService(),
+ProtoReflectionServiceV1.newInstance().bindService())
+.map(newDoor(parts, access)::guard).toList();
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
-        guards = newGuards(parts, access, threads);
     }
 
-    private static Guards newGuards(Parts parts, AccessGuard access, ServerThreads threads) {
+    private static FrontDoor newDoor(Parts parts, AccessGuard access) {
         LocalMember member = parts.member();
-        BooleanSupplier hasLeader = () -> member.status().leader() != 0;
-        var slow = new SlowRequests(member.config().limits().warningRequestDuration(),
-                threads.clock()::nanos, parts.timelines(), parts.sampler());
-        var leader = new LeaderGuard(threads.requestLoop(), hasLeader,
-                Duration.ofMillis(member.config().electionTimeoutMillis()));
-        var reader = new ReaderGuard(parts.lazy()::read, () -> parts.auth().state().enabled());
-        return new Guards(List.of(
-                Guard.always(slow),
-                Guard.ifUnusual(leader),
-                Guard.always(new ApiVersionGuard()),
-                Guard.ifUnusual(new LearnerGuard(member::isLearner)),
-                Guard.always(parts.standby()),
-                Guard.ifUnusual(parts.corrupt()),
-                new Guard(reader, ReaderGuard::isReader),
-                Guard.always(access)),
-                () -> hasLeader.getAsBoolean() && !member.isLearner() && !parts.corrupt().isSet());
+        var state = new ServingMember(member, parts.restrictions(), parts.auth(), parts.lazy());
+        var timer = new RequestTimer(member.config().limits().warningRequestDuration(), member::nanos, parts.timelines(), parts.sampler());
+        OpenStreams streams = parts.restrictions().streams();
+        streams.monitorLeader(member.loop(), state::hasLeader, Duration.ofMillis(member.config().electionTimeoutMillis()));
+        return new FrontDoor(state, access.permits(), timer, streams);
     }
 
-    List<BindableService> services() {
+    List<ServerServiceDefinition> services() {
         return services;
-    }
-
-    Guards guards() {
-        return guards;
     }
 
     /** Knows the users of calls. */

@@ -51,7 +51,7 @@ final class OpenData {
         quarantine = home.resume();
         identity = home.identity();
         repair = new StateRepair(identity, config.corruption().rebuild(), quarantine,
-                shared.corruptGuard(), shared.ending());
+                shared.restrictions(), shared.ending());
         room = new StateRoom(
                 () -> shared.ending().rebuild(RebuildReason.stuck(identity.memberId())));
         store = openState();

@@ -54,8 +54,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         console.showVersions(host::version);
         ports.channels().resolveWith(tokens);
         return new ClientServices.Parts(member, shared.auth(), tokens,
-                new LeaderCalls(member, desk, host::ask), shared.corruptGuard(),
-                shared.standbyGuard(),
+                new LeaderCalls(member, desk, host::ask), shared.restrictions(),
                 group.corruption(), host::ask, traces, timelines, sampler, reports,
                 lazy);
     }
@@ -72,7 +71,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         shared.metrics().attachOrigin(group.data().identity().clusterId(),
                 () -> Optional.of(group.data().origin()).filter(origin -> !origin.isUndecided())
                         .map(Origin::toString));
-        shared.metrics().attachStandby(() -> StandbyFacts.lag(shared.standbyGuard().record(),
+        shared.metrics().attachStandby(() -> StandbyFacts.lag(shared.restrictions().standby(),
                 shared.platform().wallClock().instant()));
         shared.metrics().attachLoad(shared.scheduler()::load);
         ports.console().showClients(reports::topJson);

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import io.grpc.BindableService;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
@@ -45,7 +46,7 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
         ClientServices services = shared.teardown()
                 .own(new ClientServices(parts, group.hub(), shared.threads(), shared.platform()));
         shared.metrics().attach(group.hub(), services::watchStreamCount);
-        shared.metrics().attach(services.services());
+        shared.metrics().attach(services.services().stream().<BindableService>map(bound -> () -> bound).toList());
         openOnceCaughtUp(services);
     }
 
@@ -84,7 +85,7 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
 
     private void open(ClientServices services) {
         updateAddresses();
-        ports.registry().openGuarded(services.services(), services.guards()::around);
+        ports.registry().openBound(services.services());
         ports.console().serve(services.access(), parts.peers());
         new Publisher(group.member(), EntryMemory.ofHeap(shared.platform().sizes()), this::published).start();
     }

@@ -5,17 +5,16 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
-import io.jangada.server.grpc.CorruptGuard;
+import io.jangada.server.internal.door.Restrictions;
 import io.jangada.server.internal.ports.MemberTls;
 import io.jangada.server.internal.scheduler.Capacities;
 import io.jangada.server.internal.scheduler.Scheduler;
-import io.jangada.server.internal.standby.StandbyGuard;
 import io.jangada.server.metrics.ServerMetrics;
 
 /** The parts that exist before a start opens any port or file, and that several of its steps need. */
 record SharedParts(ServerConfig config, ServerOptions options, Platform platform, ServerThreads threads,
         Teardown teardown, Ending ending, ServerMetrics metrics, MemberTls tls, AuthStore auth,
-        CorruptGuard corruptGuard, StandbyGuard standbyGuard, CurrentMember member,
+        Restrictions restrictions, CurrentMember member,
         Scheduler scheduler) {
 
     static SharedParts of(ServerConfig config, ServerOptions options, Platform platform, Ending ending) {
@@ -25,8 +24,7 @@ record SharedParts(ServerConfig config, ServerOptions options, Platform platform
                 threads.clock()::nanos);
         tickLater(scheduler, threads.serverLoop());
         return new SharedParts(config, options, platform, threads, new Teardown(platform.workers()), ending, metrics,
-                new MemberTls(config, threads.background()), new AuthStore(), new CorruptGuard(),
-                new StandbyGuard(), new CurrentMember(), scheduler);
+                new MemberTls(config, threads.background()), new AuthStore(), new Restrictions(), new CurrentMember(), scheduler);
     }
 
     private static void tickLater(Scheduler scheduler, EventLoop loop) {

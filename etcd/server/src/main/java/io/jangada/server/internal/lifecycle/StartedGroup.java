@@ -36,7 +36,7 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
         CorruptionChecker corruption = new CorruptionChecker(config.corruption(),
                 data.identity().memberId(), data::isUnproven, data.repair()::named);
         AppliedEffects effects = new AppliedEffects(store, threads::applyLoop,
-                config.compactionPace(), leases, corruption, shared.standbyGuard(),
+                config.compactionPace(), leases, corruption, shared.restrictions(),
                 shared.metrics().store(), threads.clock(),
                 new LargeEntries(EntryMemory.ofHeap(shared.platform().sizes()), data::mayStartOver));
         LocalMember member = startMember(shared, data, effects);

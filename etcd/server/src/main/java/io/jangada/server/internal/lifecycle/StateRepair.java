@@ -13,12 +13,12 @@ import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.server.StartException;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.UnknownVersionException;
-import io.jangada.server.grpc.CorruptGuard;
 import io.jangada.server.internal.Loggers;
 import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.directory.Quarantine;
 import io.jangada.server.internal.directory.Quarantine.Step;
 import io.jangada.server.internal.directory.RebuildSteps;
+import io.jangada.server.internal.door.Restrictions;
 import io.jangada.wal.WalCorruptException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,7 +41,7 @@ final class StateRepair {
     private final DataDirectory.Identity identity;
     private final boolean rebuilds;
     private final RebuildSteps quarantine;
-    private final CorruptGuard guard;
+    private final Restrictions restrictions;
     private final Ending ending;
     /** Guarded by the lock. */
     private boolean isUnreadable;
@@ -52,14 +52,14 @@ final class StateRepair {
 
     /**
      * @param rebuilds whether the member gets the other members' state after a CORRUPT alarm
-     * @param guard stops the member from serving in the meantime
+     * @param restrictions stop the member from serving in the meantime
      */
     StateRepair(DataDirectory.Identity identity, boolean rebuilds, RebuildSteps quarantine,
-            CorruptGuard guard, Ending ending) {
+            Restrictions restrictions, Ending ending) {
         this.identity = identity;
         this.rebuilds = rebuilds;
         this.quarantine = quarantine;
-        this.guard = guard;
+        this.restrictions = restrictions;
         this.ending = ending;
     }
 
@@ -191,7 +191,7 @@ final class StateRepair {
      * the others. Apply loop.
      */
     void named(boolean corrupt) {
-        guard.set(corrupt);
+        restrictions.setCorrupt(corrupt);
         if (!corrupt && wasNamed && quarantine.step() == Step.UNPROVEN) {
             try {
                 quarantine.end();

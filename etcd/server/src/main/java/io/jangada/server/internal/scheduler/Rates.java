@@ -19,7 +19,6 @@ public final class Rates {
     public static final int CLIENTS_MAX = 4_096;
 
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
-    
 
     private final ClientLimits limits;
     private final LongSupplier nanos;

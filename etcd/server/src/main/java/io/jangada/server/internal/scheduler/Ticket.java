@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.scheduler;
 
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -14,14 +13,6 @@ import org.jspecify.annotations.Nullable;
 public interface Ticket {
     /** For work without a client, and for services behind gRPC's own server. It gets each turn at once, and counts nothing. */
     Ticket UNSCHEDULED = new Unscheduled();
-
-    /** The place of the ticket in a call's context. */
-    Context.Key<Ticket> KEY = Context.keyWithDefault("jangada-ticket", UNSCHEDULED);
-
-    /** The ticket of the call that this thread serves. Read it before you pass the work to another thread. */
-    static Ticket current() {
-        return KEY.get();
-    }
 
     /** A turn for {@code amount}; null if the call would have to wait, or the ticket is closed. */
     @Nullable

@@ -6,8 +6,8 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.internal.SpaceRequest;
 import io.jangada.api.internal.SpaceResponse;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Lane;
-import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.scheduler.Turn;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public final class SpaceService implements AutoCloseable {
         scans.expire();
     }
 
-    /** Answers the call that this thread serves. Does not block. */
+    /** Answers a call. Does not block. */
     public void answer(SpaceRequest request, StreamObserver<SpaceResponse> out) {
         if (request.getScan() == 0) {
             scans.begin(request.getPrefix()).ifPresentOrElse(
@@ -62,7 +62,7 @@ public final class SpaceService implements AutoCloseable {
                     () -> out.onError(TOO_MANY.asRuntimeException()));
             return;
         }
-        Ticket.current().ask(Lane.LONG_READS, 1, member.loop(), turn -> {
+        RequestContext.of(out).ticket().ask(Lane.LONG_READS, 1, member.loop(), turn -> {
             try {
                 member.readers().execute(() -> step(request.getScan(), turn, out));
             } catch (RejectedExecutionException fullOrStopped) {

@@ -17,6 +17,7 @@ import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.TlsConfig;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.security.SecureRandom;
 
@@ -34,7 +35,7 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
 
     @Override
     public void get(StandbyQuery query, StreamObserver<StandbyState> out) {
-        member.readIndex(() -> {
+        member.readIndexFor(RequestContext.of(out), () -> {
             try (ReadView view = member.store().view()) {
                 if (Applier.version(view) < StoredStandby.FIRST_VERSION) {
                     out.onError(Status.UNIMPLEMENTED
@@ -69,7 +70,8 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
             out.onError(EtcdError.NO_SPACE.exception()); // No alarm is needed: a standby has no other writers.
             return;
         }
-        member.propose(InternalRaftRequest.newBuilder().setStandby(change).build(),
+        member.proposeFor(RequestContext.of(out),
+                InternalRaftRequest.newBuilder().setStandby(change).build(),
                 new LocalMember.Answer() {
                     @Override
                     public void done(MessageLite response, long revision) {

@@ -76,11 +76,11 @@ public final class LocalCall<A, B> extends ServedCall<A, B> {
     private LocalCall(Services services, ServerMethodDefinition<A, B> method,
             MethodDescriptor<Message, Message> callersMethod, Origin origin) {
         super(method,
-                Attributes.newBuilder()
+                ConsoleCertificate.told(Attributes.newBuilder()
                         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, origin.channel.remoteAddress())
-                        .build(),
+                        .build(), origin.metadata),
                 origin.channel.eventLoop(), services.tracer(callersMethod, origin.metadata),
-                ConsoleCertificate.told(services.root(), origin.metadata));
+                services.root());
         this.callersMethod = callersMethod;
         this.loop = origin.channel.eventLoop();
         this.requests = origin.requests;

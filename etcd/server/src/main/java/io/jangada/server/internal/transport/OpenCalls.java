@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** Counts the calls of one connection for which a clean stop waits. Belongs to the connection's loop. */
 public final class OpenCalls {
     private static final AttributeKey<OpenCalls> KEY = AttributeKey.valueOf(OpenCalls.class, "own");
-    
 
     private int count;
     private boolean hasHadAny;

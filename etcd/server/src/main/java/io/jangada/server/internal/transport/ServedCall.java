@@ -11,8 +11,10 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.jangada.server.answer.internal.AnswerStream;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.CallTransport;
+import io.jangada.server.internal.door.Handler;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.methods.ApiMethod;
 import io.jangada.server.internal.methods.MethodTable;
 import io.jangada.server.internal.scheduler.Ticket;
@@ -28,16 +30,15 @@ import org.slf4j.LoggerFactory;
 /**
  * The life of one call, as its service sees it. A subclass carries the messages.
  *
- * <p>The call belongs to a loop. The service gets its events there, one at a time and in the call's context. The last one is either
+ * <p>The call belongs to a loop. The service gets its events there, one at a time. The last one is either
  * {@code onComplete} or {@code onCancel}. The service may call the methods of {@link ServerCall} on any thread. What it sends always goes
  * through the loop's queue. So it stays in order, and no event runs inside another.
  */
-abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements AnswerStream.Transport
+abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallTransport
         permits Http2Call, LocalCall {
     private static final Logger LOGGER = LoggerFactory.getLogger(ServedCall.class);
     static final Status EXPIRED = Status.DEADLINE_EXCEEDED
             .withDescription("context deadline exceeded");
-    
 
     private final ServerMethodDefinition<A, B> method;
     private final Attributes attributes;
@@ -46,7 +47,6 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
     private final Context.CancellableContext lifetime;
     /** Written before the service is called; read by any thread. */
     private Ticket ticket = Ticket.UNSCHEDULED;
-    private Context context;
     private @Nullable Future<?> deadline;
     private ServerCall.Listener<A> service = new ServerCall.Listener<>() {};
     /** The number of requests that the service has asked for, and not got yet. */
@@ -61,7 +61,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
     /** Written by the loop; read by any thread. */
     private volatile boolean isCancelled;
 
-    /** The call's context descends from {@code parent}, and is cancelled when the call is over. */
+    /** The call's lifetime descends from {@code parent}, and is cancelled when the call is over. */
     ServedCall(ServerMethodDefinition<A, B> method, Attributes attributes,
             ScheduledExecutorService loop,
             ServerStreamTracer tracer,
@@ -71,7 +71,6 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
         this.loop = loop;
         this.tracer = tracer;
         this.lifetime = parent.withCancellation();
-        this.context = lifetime;
     }
 
     /**
@@ -99,7 +98,6 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
         if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
             own.markStream();
         }
-        context = lifetime.withValues(Ticket.KEY, own, AnswerStream.TRANSPORT, this);
         tracer.serverCallStarted(new TracedCall());
         if (timeoutNanos.isPresent() && timeoutNanos.getAsLong() <= 0) {
             fail(EXPIRED);
@@ -113,7 +111,8 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
             deadline = loop.schedule(this::expire, timeoutNanos.getAsLong(), TimeUnit.NANOSECONDS);
         }
         run(() -> {
-            service = method.getServerCallHandler().startCall(this, headers);
+            service = Handler.of(method.getServerCallHandler())
+                    .start(new RequestContext(lifetime, own, this), this, headers);
             service.onReady();
         });
     }
@@ -137,7 +136,6 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
         if (!isOpen()) {
             return;
         }
-        Context before = context.attach();
         inEvent = Thread.currentThread();
         try {
             event.run();
@@ -149,7 +147,6 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
             fail(Status.UNKNOWN.withDescription("request failed unexpectedly"));
         } finally {
             inEvent = null;
-            context.detach(before);
         }
     }
 
@@ -211,7 +208,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements Answe
         release();
         tracer.streamClosed(status);
         try (lifetime) {
-            context.run(lastEvent);
+            lastEvent.run();
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
             LOGGER.warn("request failed unexpectedly", unexpected);
         }

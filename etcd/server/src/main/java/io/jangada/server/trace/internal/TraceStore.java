@@ -16,7 +16,6 @@ public final class TraceStore {
     public static final int KEPT_MAX = 100;
     /** The console waits for a write so long. */
     static final long AWAIT_NANOS = Duration.ofMinutes(1).toNanos();
-    
 
     private final ArrayDeque<KeptTrace> asked = new ArrayDeque<>();
     private final ArrayDeque<KeptTrace> slow = new ArrayDeque<>();

@@ -16,9 +16,9 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.OneVoter;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
@@ -158,7 +158,7 @@ class RevocationTest {
     }
 
     private void begin() {
-        Revocation.begin(one.member, Caller.ANONYMOUS, revoke(LEASE).getLeaseRevoke(),
+        Revocation.begin(one.member, RequestContext.NONE, revoke(LEASE).getLeaseRevoke(),
                 new LocalMember.Answer() {
                     @Override
                     public void done(MessageLite response, long revision) {

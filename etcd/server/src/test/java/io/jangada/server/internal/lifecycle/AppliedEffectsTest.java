@@ -13,7 +13,7 @@ import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.config.CompactionPace;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.corruption.CorruptionChecker;
-import io.jangada.server.internal.standby.StandbyGuard;
+import io.jangada.server.internal.door.Restrictions;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.metrics.ServerMetrics;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class AppliedEffectsTest {
                     new LeaseKeeper(loop, loops.clock(), Duration.ZERO),
                     new CorruptionChecker(CorruptionConfig.DEFAULT, 1, () -> false,
                             ignored -> {}),
-                    new StandbyGuard(), new ServerMetrics(false).store(), loops.clock(),
+                    new Restrictions(), new ServerMetrics(false).store(), loops.clock(),
                     new LargeEntries(Long.MAX_VALUE, () -> false)).restored();
             loops.runFor(Duration.ofSeconds(1));
             assertThat(store.finishedCompactRevision()).isEqualTo(4);

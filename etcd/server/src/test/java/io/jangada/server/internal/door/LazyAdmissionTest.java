@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.calls.internal;
+package io.jangada.server.internal.door;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Calls through gRPC in this thread, at a member that has not caught up. */
-class ReaderGuardTest {
+class LazyAdmissionTest {
     private final CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
     private final AtomicInteger readers = new AtomicInteger();
     private final AtomicBoolean checksPermissions = new AtomicBoolean();
@@ -55,7 +55,19 @@ class ReaderGuardTest {
         }
     }
 
-    ReaderGuardTest() throws IOException {
+    LazyAdmissionTest() throws IOException {
+        var door = new FrontDoor(new MemberState() {
+            @Override
+            public CompletableFuture<?> read() {
+                readers.incrementAndGet();
+                return caughtUp;
+            }
+
+            @Override
+            public boolean checksPermissions() {
+                return checksPermissions.get();
+            }
+        }, new OpenStreams());
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name).directExecutor().addService(new Kv())
                 .addService(ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME)
@@ -68,10 +80,7 @@ class ReaderGuardTest {
                                 }
                             };
                         }).build())
-                .intercept(new ReaderGuard(() -> {
-                    readers.incrementAndGet();
-                    return caughtUp;
-                }, checksPermissions::get)).build().start();
+                .intercept(door::intercept).build().start();
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
     }
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.calls.internal;
+package io.jangada.server.internal.door;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the events of a call keep their order, even if some of them have to wait. */
 class EventQueueTest {
-    private final EventQueue events = new EventQueue();
+    private final EventQueue events = new EventQueue(failure -> {
+        throw new AssertionError(failure);
+    });
     private final List<String> ran = new ArrayList<>();
 
     private void waiting(String name) {

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.grpc;
+package io.jangada.server.internal.door;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +16,7 @@ import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.server.config.GoDuration;
+import io.jangada.server.grpc.SlowRequests;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // The constructor without timelines is released: it has to keep working.
+@SuppressWarnings("deprecation") // Deprecated, but released: it has to keep working.
 class SlowRequestsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("a\n");
     private static final ByteString SECRET = ByteString.copyFromUtf8("secret");

@@ -1,8 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.calls.internal;
+package io.jangada.server.internal.door;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.Consumer;
 
 /**
  * Keeps the events of a call in order while one of them waits. Later events run after it, on the thread that ends the wait. The number of
@@ -10,11 +11,17 @@ import java.util.Queue;
  * holds the lock meanwhile.
  */
 public final class EventQueue {
+    private final Consumer<Throwable> failed;
     private final Queue<Runnable> waiting = new ArrayDeque<>(0);
     /** Written with the lock. Most calls never wait, so {@link #run} first reads it without. */
     private volatile boolean busy;
     /** The number of waits that have begun. */
     private long holds;
+
+    /** {@code failed} gets what an event throws after a wait, when no transport is there to catch it. */
+    public EventQueue(Consumer<Throwable> failed) {
+        this.failed = failed;
+    }
 
     /** Runs {@code event} now, or after the current wait. */
     public void run(Runnable event) {
@@ -42,7 +49,11 @@ public final class EventQueue {
         Runnable next = rest;
         long before = holds();
         while (next != null) {
-            next.run();
+            try {
+                next.run();
+            } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
+                failed.accept(unexpected);
+            }
             synchronized (this) {
                 if (holds != before) {
                     return; // This event waits, too, or has waited. Its own release() continues.
