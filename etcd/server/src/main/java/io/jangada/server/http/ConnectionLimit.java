@@ -70,7 +70,8 @@ public final class ConnectionLimit {
      * instead, they would look cancelled, and etcd's client would end its watchers.
      */
     public void cutOff() {
-        List.copyOf(open).forEach(connection -> connection.eventLoop().execute(() -> close(connection)));
+        List.copyOf(open)
+                .forEach(connection -> connection.eventLoop().execute(() -> close(connection)));
     }
 
     private static void close(Channel connection) {

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +50,7 @@ final class CountedWindows extends ForwardingFlow {
      * of it either. A stream with an open window only waits for its turn, as long as the client reads other streams.
      */
     List<Http2Stream> stalled() {
-        Map<Http2Stream, Integer> waiting = new HashMap<>();
+        Map<Http2Stream, Integer> waiting = new LinkedHashMap<>();
         watched.values().stream().filter(this::hasFlowControlled)
                 .forEach(stream -> waiting.put(stream, windowSize(stream)));
         Http2Stream connection = encoder().connection().connectionStream();

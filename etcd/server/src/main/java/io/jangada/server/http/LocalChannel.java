@@ -10,14 +10,16 @@ import io.jangada.server.grpc.ResponseBudget;
 import io.jangada.server.internal.transport.LocalCall;
 import io.jangada.server.internal.transport.Services;
 import io.jangada.server.metrics.ServerMetrics;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Lets the JSON API call the gRPC services. The calls pass the same checks as calls from the network. Thread-safe. */
 public final class LocalChannel implements AutoCloseable {
     private final GatedRegistry registry;
     private final Services services;
-    private final Set<LocalCall<?, ?>> open = ConcurrentHashMap.newKeySet();
+    private final Set<LocalCall<?, ?>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /**
      * A channel to {@code services}.
@@ -73,7 +75,7 @@ public final class LocalChannel implements AutoCloseable {
     /** Ends the open calls. */
     @Override
     public void close() {
-        open.forEach(
+        List.copyOf(open).forEach(
                 call -> call.failLater(Status.UNAVAILABLE.withDescription("the member stops")));
     }
 }

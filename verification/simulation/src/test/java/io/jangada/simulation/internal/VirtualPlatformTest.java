@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -38,11 +39,11 @@ class VirtualPlatformTest {
     @Test
     void restartedMemberShowsAWatcherThePutThatItMissed() throws Exception {
         Cluster cluster = new Cluster(1);
-        cluster.await(cluster.members.get("c").stop());
+        cluster.await(cluster.member("c").stop());
         cluster.post("a", "kv/put", PUT).await("\"revision\":\"2\"");
 
         cluster.start("c");
-        cluster.await(cluster.members.get("c").ready());
+        cluster.await(cluster.member("c").ready());
 
         assertThat(cluster.post("c", "watch", WATCH).await("events")).contains("dg==");
     }
@@ -53,22 +54,23 @@ class VirtualPlatformTest {
         String leader = cluster.leader();
         Cluster.Call put = cluster.post(leader, "kv/put", PUT);
 
-        CompletableFuture<Void> stop = cluster.members.get(leader).stop();
+        CompletableFuture<Void> stop = cluster.member(leader).stop();
         assertThat(stop).isNotDone();
         cluster.await(stop);
 
         assertThat(put.await("revision")).startsWith("HTTP/1.1 200");
-        assertThat(cluster.members.remove(leader).stopped()).isCompleted();
-        assertThat(cluster.disks.get(leader).openFiles()).isZero();
+        assertThat(cluster.member(leader).stopped()).isCompleted();
+        assertThat(cluster.disk(leader).openFiles()).isZero();
+        cluster.members.remove(leader);
         assertThat(cluster.leader()).isNotEqualTo(leader);
     }
 
     @Test
     void secondStopWaitsForTheFirst() throws Exception {
         Cluster cluster = new Cluster(3);
-        CompletableFuture<Void> first = cluster.members.get("a").stopNow();
+        CompletableFuture<Void> first = cluster.member("a").stopNow();
 
-        cluster.await(cluster.members.get("a").stopNow());
+        cluster.await(cluster.member("a").stopNow());
 
         assertThat(first).isCompleted();
     }
@@ -76,12 +78,12 @@ class VirtualPlatformTest {
     @Test
     void failedMemberReleasesItsFiles() throws Exception {
         Cluster cluster = new Cluster(4);
-        AssembledMember member = cluster.members.get("a");
+        AssembledMember member = cluster.member("a");
 
         member.failed(new IllegalStateException("planted"));
         cluster.runUntil(member.stopped()::isCompletedExceptionally);
 
-        assertThat(cluster.disks.get("a").openFiles()).isZero();
+        assertThat(cluster.disk("a").openFiles()).isZero();
     }
 
     @Test
@@ -93,10 +95,11 @@ class VirtualPlatformTest {
         Cluster cluster = new Cluster(seed);
         Cluster.Call watch = cluster.post("b", "watch", WATCH);
         cluster.post("a", "lease/grant", "{\"TTL\": 60}").await("\"ID\"");
-        cluster.post("a", "auth/user/add", "{\"name\": \"u\", \"password\": \"p\"}").await("header");
-        cluster.await(cluster.members.get("a").stop());
+        cluster.post("a", "auth/user/add", "{\"name\": \"u\", \"password\": \"p\"}")
+                .await("header");
+        cluster.await(cluster.member("a").stop());
         cluster.start("a");
-        cluster.await(cluster.members.get("a").ready());
+        cluster.await(cluster.member("a").ready());
         cluster.post("a", "kv/put", PUT).await("header");
         watch.await("events");
         cluster.post("c", "maintenance/hash", "{}").await("hash");
@@ -124,8 +127,6 @@ class VirtualPlatformTest {
             loops = new VirtualEventLoops(() -> random.nextLong(100_000));
             hub = new LoopbackHub();
             for (String name : List.of("a", "b", "c")) {
-                disks.put(name, new MemoryDisk());
-                states.put(name, new MemoryBackend());
                 start(name);
             }
             members.values().forEach(member -> await(member.ready()));
@@ -134,10 +135,12 @@ class VirtualPlatformTest {
         void start(String name) throws Exception {
             ServerConfig config = ServerConfig.builder(name, Path.of("/simulated"))
                     .initialAdvertisePeerUrls("http://127.0.0.1:" + (name.charAt(0) - 'a' + 1))
-                    .initialCluster("a=http://127.0.0.1:1,b=http://127.0.0.1:2,c=http://127.0.0.1:3")
+                    .initialCluster(
+                            "a=http://127.0.0.1:1,b=http://127.0.0.1:2,c=http://127.0.0.1:3")
                     .build();
-            states.put(name, states.get(name).afterCrash());
-            var platform = new VirtualPlatform(config, loops, disks.get(name), states.get(name),
+            MemoryBackend state = states.getOrDefault(name, new MemoryBackend()).afterCrash();
+            states.put(name, state);
+            var platform = new VirtualPlatform(config, loops, disk(name), state,
                     hub.join(DataDirectory.Identity.of(config).memberId(), loops.background()),
                     SIZES, random.split());
             var member = new AssembledMember(config, ServerOptions.DEFAULT, platform,
@@ -146,16 +149,24 @@ class VirtualPlatformTest {
             members.put(name, member);
         }
 
+        AssembledMember member(String name) {
+            return Objects.requireNonNull(members.get(name));
+        }
+
+        MemoryDisk disk(String name) {
+            return disks.computeIfAbsent(name, ignored -> new MemoryDisk());
+        }
+
         String leader() {
             return members.keySet().stream()
-                    .filter(name -> members.get(name).member().orElseThrow().status().isLeader())
+                    .filter(name -> member(name).member().orElseThrow().status().isLeader())
                     .findAny().orElseThrow();
         }
 
         Call post(String name, String path, String json) {
             Call call = new Call();
             calls.add(call);
-            members.get(name).clientPorts().accept(call.channel);
+            member(name).clientPorts().accept(call.channel);
             call.channel.writeInbound(Unpooled.copiedBuffer("POST /v3/" + path
                     + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + json.length()
                     + "\r\n\r\n" + json, StandardCharsets.UTF_8));

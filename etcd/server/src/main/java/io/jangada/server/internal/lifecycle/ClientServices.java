@@ -101,32 +101,35 @@ final class ClientServices implements AutoCloseable {
         EventLoop watches = new RequestLoop(threads.watchLoop());
         watch = new WatchService(member, hub, watches, access);
         auth.onChange(watch::lookAgain);
-        auth.onChange(() -> threads.serverLoop().execute(parts.restrictions().streams()::endUnpermitted));
+        auth.onChange(
+                () -> threads.serverLoop().execute(parts.restrictions().streams()::endUnpermitted));
         QueueAccess queues = new QueueAccess(member, hub, watches, kv, lease, access);
         services = Stream.of(Handlers.of(kv),
-Handlers.of(lease),
-Handlers.of(watch),
-Handlers.of(new AuthService(member, auth, passwords, authentication)),
-Handlers.of(new LockService(queues)),
-Handlers.of(new ElectionService(queues)),
-Handlers.of(new ClusterService(member, platform.wallClock(), parts.leader())),
-Handlers.of(new MaintenanceService(member, snapshots,
+                Handlers.of(lease),
+                Handlers.of(watch),
+                Handlers.of(new AuthService(member, auth, passwords, authentication)),
+                Handlers.of(new LockService(queues)),
+                Handlers.of(new ElectionService(queues)),
+                Handlers.of(new ClusterService(member, platform.wallClock(), parts.leader())),
+                Handlers.of(new MaintenanceService(member, snapshots,
                         parts.corruption()::hashBeforeCompaction)),
-new HealthService(member).bindService(),
-Handlers.of(new StandbyService(member, auth)),
-new TraceService(parts.traces(), access).bindService(),
-parts.reports().service(access::isRoot, space).bindService(),
-ProtoReflectionServiceV1.newInstance().bindService())
-.map(newDoor(parts, access)::guard).toList();
+                new HealthService(member).bindService(),
+                Handlers.of(new StandbyService(member, auth, platform.newRandom())),
+                new TraceService(parts.traces(), access).bindService(),
+                parts.reports().service(access::isRoot, space).bindService(),
+                ProtoReflectionServiceV1.newInstance().bindService())
+                .map(newDoor(parts, access)::guard).toList();
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
     }
 
     private static FrontDoor newDoor(Parts parts, AccessGuard access) {
         LocalMember member = parts.member();
         var state = new ServingMember(member, parts.restrictions(), parts.auth(), parts.lazy());
-        var timer = new RequestTimer(member.config().limits().warningRequestDuration(), member::nanos, parts.timelines(), parts.sampler());
+        var timer = new RequestTimer(member.config().limits().warningRequestDuration(),
+                member::nanos, parts.timelines(), parts.sampler());
         OpenStreams streams = parts.restrictions().streams();
-        streams.monitorLeader(member.loop(), state::hasLeader, Duration.ofMillis(member.config().electionTimeoutMillis()));
+        streams.monitorLeader(member.loop(), state::hasLeader,
+                Duration.ofMillis(member.config().electionTimeoutMillis()));
         return new FrontDoor(state, access.permits(), timer, streams);
     }
 

@@ -137,7 +137,8 @@ final class FileHome implements MemberHome {
         RocksBackend open = database;
         try {
             if (open != null && !open.awaitReleased(max.toMillis())) {
-                Loggers.SERVER.warn("reads of the state have not ended: this process cannot open it again");
+                Loggers.SERVER.warn(
+                        "reads of the state have not ended: this process cannot open it again");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A member's locked data directory, and the peer network that its identity admits it to. For the starting thread, unless a method says more. */
+/** A member's locked data directory, and its network to the peers. For the starting thread, unless a method names another. */
 public interface MemberHome extends AutoCloseable {
     /** The cluster and the member that own the data. Its origin may change while the member runs. Any thread. */
     DataDirectory.Identity identity();

@@ -34,7 +34,7 @@ final class OpenData {
     private final ServerConfig config;
     private final MemberHome home;
     private final DataDirectory.Identity identity;
-    private final RebuildSteps quarantine;
+    private final RebuildSteps rebuild;
     private final StateRepair repair;
     private final StateRoom room;
     private final MvccStore store;
@@ -48,9 +48,9 @@ final class OpenData {
         config = shared.config();
         home = shared.teardown().ownData(shared.platform().openHome(peerOptions));
         shared.teardown().endWith(home::awaitReleased);
-        quarantine = home.resume();
+        rebuild = home.resume();
         identity = home.identity();
-        repair = new StateRepair(identity, config.corruption().rebuild(), quarantine,
+        repair = new StateRepair(identity, config.corruption().rebuild(), rebuild,
                 shared.restrictions(), shared.ending());
         room = new StateRoom(
                 () -> shared.ending().rebuild(RebuildReason.stuck(identity.memberId())));
@@ -73,7 +73,7 @@ final class OpenData {
         }
         EmptyState.begin(state, home.disk(), config.walDir(),
                 new WalIdentity(identity.clusterId(), identity.memberId()),
-                quarantine.isStateReplaced());
+                rebuild.isStateReplaced());
         return state;
     }
 
@@ -87,7 +87,8 @@ final class OpenData {
 
     private RaftHost openLog() throws StartException, IOException {
         RaftHostBuilder builder = RaftHost
-                .builder(identity.clusterId(), identity.memberId(), config.dataDir().resolve("member"))
+                .builder(identity.clusterId(), identity.memberId(),
+                        config.dataDir().resolve("member"))
                 .walDirectory(config.walDir()).loops(shared.threads())
                 .metrics(shared.metrics().raft()).logDiskBytesMax(shared.options().walBytesMax())
                 .tracing(true).version(Applier.VERSION);
@@ -98,7 +99,7 @@ final class OpenData {
     RaftNode<ApplyResult> startGroup(TimedMachine<ApplyResult> machine)
             throws StartException, IOException {
         RaftNode<ApplyResult> node = host
-                .start(GroupSettings.of(config, peerUrls, quarantine.step()), machine);
+                .start(GroupSettings.of(config, peerUrls, rebuild.step()), machine);
         GroupInternals.of(node).makeRemovalsFinal(); // ClusterChanges adds no removed ID.
         room.attach(node);
         return node;
@@ -120,7 +121,7 @@ final class OpenData {
 
     /** Whether the state is rebuilt, and its hash has not matched the other members' yet. Any thread. */
     boolean isUnproven() {
-        return quarantine.step() == Quarantine.Step.UNPROVEN;
+        return rebuild.step() == Quarantine.Step.UNPROVEN;
     }
 
     DataDirectory.Identity identity() {

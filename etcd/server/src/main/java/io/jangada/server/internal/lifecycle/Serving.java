@@ -46,7 +46,8 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
         ClientServices services = shared.teardown()
                 .own(new ClientServices(parts, group.hub(), shared.threads(), shared.platform()));
         shared.metrics().attach(group.hub(), services::watchStreamCount);
-        shared.metrics().attach(services.services().stream().<BindableService>map(bound -> () -> bound).toList());
+        shared.metrics().attach(
+                services.services().stream().<BindableService>map(bound -> () -> bound).toList());
         openOnceCaughtUp(services);
     }
 
@@ -87,7 +88,8 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
         updateAddresses();
         ports.registry().openBound(services.services());
         ports.console().serve(services.access(), parts.peers());
-        new Publisher(group.member(), EntryMemory.ofHeap(shared.platform().sizes()), this::published).start();
+        new Publisher(group.member(), EntryMemory.ofHeap(shared.platform().sizes()),
+                this::published).start();
     }
 
     private void published() {

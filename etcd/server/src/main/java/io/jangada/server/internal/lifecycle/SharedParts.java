@@ -12,19 +12,24 @@ import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.metrics.ServerMetrics;
 
 /** The parts that exist before a start opens any port or file, and that several of its steps need. */
-record SharedParts(ServerConfig config, ServerOptions options, Platform platform, ServerThreads threads,
+record SharedParts(ServerConfig config, ServerOptions options, Platform platform,
+        ServerThreads threads,
         Teardown teardown, Ending ending, ServerMetrics metrics, MemberTls tls, AuthStore auth,
         Restrictions restrictions, CurrentMember member,
         Scheduler scheduler) {
 
-    static SharedParts of(ServerConfig config, ServerOptions options, Platform platform, Ending ending) {
+    static SharedParts of(ServerConfig config, ServerOptions options, Platform platform,
+            Ending ending) {
         ServerMetrics metrics = new ServerMetrics(config.http().extensiveMetrics());
-        ServerThreads threads = new ServerThreads(config.name(), platform.workers(), ending::failed);
+        ServerThreads threads = new ServerThreads(config.name(), platform.workers(),
+                ending::failed);
         Scheduler scheduler = new Scheduler(new Capacities(platform.sizes(), config.limits()),
                 threads.clock()::nanos);
         tickLater(scheduler, threads.serverLoop());
-        return new SharedParts(config, options, platform, threads, new Teardown(platform.workers()), ending, metrics,
-                new MemberTls(config, threads.background()), new AuthStore(), new Restrictions(), new CurrentMember(), scheduler);
+        return new SharedParts(config, options, platform, threads, new Teardown(platform.workers()),
+                ending, metrics,
+                new MemberTls(config, threads.background()), new AuthStore(), new Restrictions(),
+                new CurrentMember(), scheduler);
     }
 
     private static void tickLater(Scheduler scheduler, EventLoop loop) {

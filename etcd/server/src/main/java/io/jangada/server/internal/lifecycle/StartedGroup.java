@@ -38,7 +38,8 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
         AppliedEffects effects = new AppliedEffects(store, threads::applyLoop,
                 config.compactionPace(), leases, corruption, shared.restrictions(),
                 shared.metrics().store(), threads.clock(),
-                new LargeEntries(EntryMemory.ofHeap(shared.platform().sizes()), data::mayStartOver));
+                new LargeEntries(EntryMemory.ofHeap(shared.platform().sizes()),
+                        data::mayStartOver));
         LocalMember member = startMember(shared, data, effects);
         StartedGroup group = new StartedGroup(data, member, hub, leases, corruption,
                 ClusterVersion.of(member, Applier.VERSION, data.host()::version));

@@ -146,7 +146,8 @@ final class StateRepair {
     }
 
     /** The newest list that has this member: the {@code stored} one, the one from before a rebuild, or the initial one. */
-    static Map<Long, List<String>> peerUrls(DataDirectory.Identity identity, RebuildSteps quarantine,
+    static Map<Long, List<String>> peerUrls(DataDirectory.Identity identity,
+            RebuildSteps quarantine,
             Map<Long, List<String>> stored) {
         return Stream.of(stored, quarantine.peerUrls())
                 .filter(urls -> urls.containsKey(identity.memberId())).findFirst()

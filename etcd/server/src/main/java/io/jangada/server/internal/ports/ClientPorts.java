@@ -132,7 +132,8 @@ public final class ClientPorts implements AutoCloseable {
                 .map(InetSocketAddress.class::cast).toList();
     }
 
-    private void openHttp(EventLoopGroup netty, String flag, List<ServerUrl> urls, ConnectionLimit limit,
+    private void openHttp(EventLoopGroup netty, String flag, List<ServerUrl> urls,
+            ConnectionLimit limit,
             HttpPipeline pipeline)
             throws StartException {
         for (ServerUrl url : urls) {

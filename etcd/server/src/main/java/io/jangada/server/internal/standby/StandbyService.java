@@ -19,18 +19,19 @@ import io.jangada.server.config.TlsConfig;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.member.LocalMember;
-import java.security.SecureRandom;
+import java.util.random.RandomGenerator;
 
 /** The Standby service. Thread-safe. */
 public final class StandbyService extends StandbyGrpc.StandbyImplBase {
     private final LocalMember member;
     private final AuthStore auth;
-    private final long run = new SecureRandom().nextLong();
+    private final long run;
 
     /** Serves {@code member}. */
-    public StandbyService(LocalMember member, AuthStore auth) {
+    public StandbyService(LocalMember member, AuthStore auth, RandomGenerator random) {
         this.member = member;
         this.auth = auth;
+        run = random.nextLong();
     }
 
     @Override
