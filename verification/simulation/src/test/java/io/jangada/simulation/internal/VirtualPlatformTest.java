@@ -52,10 +52,12 @@ class VirtualPlatformTest {
     void cleanStopAnswersAnOpenPutAndReleasesEverything() throws Exception {
         Cluster cluster = new Cluster(2);
         String leader = cluster.leader();
-        Cluster.Call put = cluster.post(leader, "kv/put", PUT);
+        Cluster.Call put = cluster.begin(leader, "kv/put", PUT.length());
 
         CompletableFuture<Void> stop = cluster.member(leader).stop();
+        cluster.loops.runFor(Duration.ofSeconds(2));
         assertThat(stop).isNotDone();
+        put.send(PUT);
         cluster.await(stop);
 
         assertThat(put.await("revision")).startsWith("HTTP/1.1 200");
@@ -164,12 +166,18 @@ class VirtualPlatformTest {
         }
 
         Call post(String name, String path, String json) {
+            Call call = begin(name, path, json.length());
+            call.send(json);
+            return call;
+        }
+
+        /** Sends only the headers of a request. */
+        Call begin(String name, String path, int bodyBytes) {
             Call call = new Call();
             calls.add(call);
             member(name).clientPorts().accept(call.channel);
-            call.channel.writeInbound(Unpooled.copiedBuffer("POST /v3/" + path
-                    + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + json.length()
-                    + "\r\n\r\n" + json, StandardCharsets.UTF_8));
+            call.send("POST /v3/" + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
+                    + bodyBytes + "\r\n\r\n");
             return call;
         }
 
@@ -195,6 +203,10 @@ class VirtualPlatformTest {
 
             Call() {
                 channel.freezeTime();
+            }
+
+            void send(String text) {
+                channel.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
             }
 
             /** Returns the answer once it contains {@code text}. */
