@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The state in which a host leaves its directory. */
 class CloseTest {
@@ -76,10 +77,12 @@ class CloseTest {
                 .filteredOn(ProposalResult.Unknown.class::isInstance).isEmpty();
     }
 
-    @Test
-    void successorThatClosesTooDoesNotHandTheGroupBack() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 600})
+    void successorThatClosesTooDoesNotHandTheGroupBack(int groupCount) throws IOException {
         Cluster cluster = Cluster.of(5);
         assertThat(cluster.awaitLeader()).isEqualTo(1);
+        addGroupsLedByTheFirstHost(cluster, groupCount - 1);
         delay(cluster, 0, 0, 0, 25);
         List<CompletableFuture<ProposalResult<Integer>>> results = new ArrayList<>();
 
@@ -94,6 +97,18 @@ class CloseTest {
 
         assertThat(results).map(cluster::result)
                 .filteredOn(ProposalResult.Unknown.class::isInstance).isEmpty();
+    }
+
+    private static void addGroupsLedByTheFirstHost(Cluster cluster, int count) throws IOException {
+        List<RaftNode<Integer>> nodes = new ArrayList<>();
+        for (long group = 2; group < 2L + count; group++) {
+            for (long host = 1; host <= 5; host++) {
+                nodes.add(cluster.startGroup(host, group, GroupStart.NEW).node());
+            }
+        }
+        cluster.loops.runFor(Duration.ofSeconds(1));
+        nodes.stream().filter(node -> node.status().isLeader() && node.status().leader() != 1)
+                .map(node -> node.transferLeadership(1)).toList().forEach(cluster::result);
     }
 
     @Test
