@@ -56,10 +56,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests one member with users and roles over its real socket, as a client sees it. */
 @Tag("slow")
+@Timeout(120)
 final class EtcdServerAuthTest {
     private static final String PASSWORD = "correct horse battery staple";
 

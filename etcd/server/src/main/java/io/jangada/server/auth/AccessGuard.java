@@ -37,7 +37,8 @@ public final class AccessGuard implements ServerInterceptor {
     private final Barrier barrier;
     private final Function<ServerCall<?, ?>, Optional<String>> commonName;
     /** Only for the calls that pass this guard as an interceptor. A member's own door asks for {@link #permits}. */
-    private final FrontDoor intercepting = new FrontDoor(MemberState.SERVING, this::ambientPermit,
+    private final FrontDoor intercepting = new FrontDoor(MemberState.SERVING,
+            (method, call, headers, timing) -> ambientPermit(method, call, headers),
             Timing.Source.NONE, new OpenStreams());
 
     /**
@@ -63,19 +64,16 @@ public final class AccessGuard implements ServerInterceptor {
 
     private Permit ambientPermit(ApiMethod method, ServerCall<?, ?> call, Metadata headers) {
         Optional<String> told = ClientAddress.fromHeader();
-        return permit(method, call, headers, () -> told.orElseGet(() -> ClientAddress.of(call)));
+        return new CallPermit(this, barrier, method, call.getMethodDescriptor().getType(),
+                Credential.of(headers, commonName.apply(call)),
+                () -> told.orElseGet(() -> ClientAddress.of(call)));
     }
 
-    /** The permits for a member's front door. Not API: the result has an internal type. */
-    public Permit.Source permits() {
-        return (method, call, headers) -> permit(method, call, headers,
-                () -> ClientAddress.of(call));
-    }
-
-    private Permit permit(ApiMethod method, ServerCall<?, ?> call, Metadata headers,
-            Supplier<String> address) {
-        return new CallPermit(this, method, call.getMethodDescriptor().getType(),
-                Credential.of(headers, commonName.apply(call)), address);
+    /** The permits for a member's front door. Each waits at the barrier for its call's timing. Not API: the types are internal. */
+    public Permit.Source permits(Function<Timing, Barrier> barriers) {
+        return (method, call, headers, timing) -> new CallPermit(this, barriers.apply(timing),
+                method, call.getMethodDescriptor().getType(),
+                Credential.of(headers, commonName.apply(call)), () -> ClientAddress.of(call));
     }
 
     /**
@@ -198,10 +196,6 @@ public final class AccessGuard implements ServerInterceptor {
             case Credential.CommonName(String user) ->
                 new Tokens.Known(new Caller(user, state.revision()));
         };
-    }
-
-    void await(Runnable caughtUp, Consumer<EtcdError> failed) {
-        barrier.await(caughtUp, failed);
     }
 
 }

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** The permit of one call: its credential, and the last decision about it. Thread-safe: one lock. */
 final class CallPermit implements Permit {
     private final AccessGuard guard;
+    private final Barrier barrier;
     private final ApiMethod method;
-    private final boolean isUnary;
+    private final MethodType type;
     private final Credential credential;
     private final Supplier<String> address;
     /** Written with the lock; read by any thread. */
@@ -28,11 +29,13 @@ final class CallPermit implements Permit {
     private @Nullable AuthState decidedBy;
     private @Nullable EtcdError refusalInStream;
 
-    CallPermit(AccessGuard guard, ApiMethod method, MethodType type, Credential credential,
+    CallPermit(AccessGuard guard, Barrier barrier, ApiMethod method, MethodType type,
+            Credential credential,
             Supplier<String> address) {
         this.guard = guard;
         this.method = method;
-        this.isUnary = type == MethodType.UNARY;
+        this.barrier = barrier;
+        this.type = type;
         this.credential = credential;
         this.address = address;
     }
@@ -49,6 +52,16 @@ final class CallPermit implements Permit {
     @Override
     public Caller renewedCaller() {
         return guard.renewed(credential, caller, guard.state());
+    }
+
+    @Override
+    public synchronized Permit snapshot() {
+        CallPermit copy = new CallPermit(guard, barrier, method, type, credential, address);
+        copy.caller = caller;
+        copy.need = need;
+        copy.decidedBy = decidedBy;
+        copy.refusalInStream = refusalInStream;
+        return copy;
     }
 
     @Override
@@ -106,7 +119,7 @@ final class CallPermit implements Permit {
             case ONCE, IN_STREAM -> Optional.empty();
             case WAITING -> refusalOfWait();
             case RESPONSES -> guard.refusal(state,
-                    isUnary
+                    type == MethodType.UNARY
                             ? guard.renewed(credential, caller, state)
                             : caller.at(state.revision()),
                     need);
@@ -193,7 +206,7 @@ final class CallPermit implements Permit {
             }
             hasWaited = true;
             events.hold();
-            guard.await(() -> events.release(this::decide),
+            barrier.await(() -> events.release(this::decide),
                     error -> events.release(() -> failed(error)));
         }
 

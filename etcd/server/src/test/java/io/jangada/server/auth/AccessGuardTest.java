@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -32,13 +33,19 @@ import io.jangada.api.etcd.PutResponse;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.WatchCreateRequest;
+import io.jangada.api.etcd.WatchGrpc;
+import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.lock.LockGrpc;
 import io.jangada.api.lock.LockRequest;
 import io.jangada.mvcc.ApplyBatch;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.grpc.ApiVersionGuard;
 import io.jangada.server.internal.door.EventQueue;
 import io.jangada.server.internal.door.Permit;
+import io.jangada.server.internal.door.Timing;
 import io.jangada.server.internal.methods.MethodTable;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +89,30 @@ final class AccessGuardTest {
         assertThat(call.callers)
                 .containsExactly(new Caller("u", fixture.auth.state().revision()));
         assertThat(Caller.current()).isEqualTo(Caller.ANONYMOUS);
+    }
+
+    @Test
+    void keptContextShowsTheDecisionOnItsOwnRequest() throws Exception {
+        List<Context> kept = new ArrayList<>();
+        ServerCall.Listener<WatchRequest> requests = fixture.guard.interceptCall(
+                new FakeCall<>(WatchGrpc.getWatchMethod()), asUser(),
+                (call, headers) -> new ApiVersionGuard().interceptCall(call, headers,
+                        (inner, same) -> new ServerCall.Listener<>() {
+                            @Override
+                            public void onMessage(WatchRequest request) {
+                                kept.add(Context.current());
+                            }
+                        }));
+
+        for (String key : List.of("y", "b")) {
+            requests.onMessage(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key))).build());
+        }
+
+        assertThat(kept.getFirst().call(AccessGuard::currentRefusal))
+                .contains(EtcdError.PERMISSION_DENIED);
+        assertThat(kept.getLast().call(AccessGuard::currentRefusal)).isEmpty();
+        assertThat(kept.getLast().call(Caller::current).user()).isEqualTo("u");
     }
 
     @Test
@@ -200,8 +231,9 @@ final class AccessGuardTest {
     void callerFollowsTheRevisionWhileItsTokenIsValid() throws Exception {
         Caller first = new Caller("u", fixture.auth.state().revision());
         var put = KVGrpc.getPutMethod();
-        Permit permit = fixture.guard.permits().of(MethodTable.of(put), new FakeCall<>(put),
-                asUser());
+        Permit permit = fixture.guard.permits(timing -> fixture).of(MethodTable.of(put),
+                new FakeCall<>(put),
+                asUser(), Timing.NONE);
         permit.check(WRITE, new EventQueue(failure -> {}), () -> {}, refusal -> {});
         Supplier<Caller> caller = permit::renewedCaller;
         fixture.apply(newPassword("o"));

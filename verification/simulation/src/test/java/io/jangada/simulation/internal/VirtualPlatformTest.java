@@ -29,6 +29,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Runs three whole members in virtual time. Their clients use the JSON gateway. */
@@ -86,6 +88,18 @@ class VirtualPlatformTest {
         cluster.runUntil(member.stopped()::isCompletedExceptionally);
 
         assertThat(cluster.disk("a").openFiles()).isZero();
+    }
+
+    @Test
+    void memberWithoutALeaderEndsTheStreamsThatRequireOne() throws Exception {
+        Cluster cluster = new Cluster(7);
+        Cluster.Call watch = cluster.post("a", "watch", WATCH, "hasleader: true");
+        watch.await("created");
+
+        cluster.await(cluster.member("b").stop());
+        cluster.await(cluster.member("c").stop());
+
+        assertThat(watch.await("error")).contains("etcdserver: no leader");
     }
 
     @Test
@@ -165,19 +179,21 @@ class VirtualPlatformTest {
                     .findAny().orElseThrow();
         }
 
-        Call post(String name, String path, String json) {
-            Call call = begin(name, path, json.length());
+        Call post(String name, String path, String json, String... metadata) {
+            Call call = begin(name, path, json.length(), metadata);
             call.send(json);
             return call;
         }
 
         /** Sends only the headers of a request. */
-        Call begin(String name, String path, int bodyBytes) {
+        Call begin(String name, String path, int bodyBytes, String... metadata) {
             Call call = new Call();
             calls.add(call);
             member(name).clientPorts().accept(call.channel);
             call.send("POST /v3/" + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
-                    + bodyBytes + "\r\n\r\n");
+                    + bodyBytes + Stream.of(metadata).map(line -> "\r\nGrpc-Metadata-" + line)
+                            .collect(Collectors.joining())
+                    + "\r\n\r\n");
             return call;
         }
 

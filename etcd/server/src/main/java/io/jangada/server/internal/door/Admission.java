@@ -68,9 +68,10 @@ final class Admission {
     @Nullable
     Status restriction() {
         Status ofStandby = refusalOfStandby();
-        return ofStandby == null && member.isCorrupt() && !method.isServedIfCorrupt()
-                ? EtcdError.CORRUPT.status()
-                : ofStandby;
+        return ofStandby == null && member.isCorrupt()
+                && method.onCorrupt() == ApiMethod.OnCorrupt.NO
+                        ? EtcdError.CORRUPT.status()
+                        : ofStandby;
     }
 
     /**

@@ -38,14 +38,20 @@ public record FrontDoor(MemberState member, Permit.Source permits, Timing.Source
     /** Admits a call for a released guard, which gRPC runs as an interceptor. */
     public <A, B> ServerCall.Listener<A> intercept(ServerCall<A, B> call, Metadata headers,
             ServerCallHandler<A, B> next) {
-        return admit(RequestContext.ambient(), call, headers, Handler.of(next));
+        // A permit may delay an event. Otherwise each event keeps what the outer interceptors have attached to it.
+        Handler<A, B> service = permits.equals(Permit.Source.NONE)
+                ? (context, admitted, same) -> new AmbientListener<>(
+                        () -> RequestContext.ambient().admitted(Permit.NONE, context.timing()),
+                        next, admitted, same)
+                : Handler.of(next);
+        return admit(RequestContext.ambient(), call, headers, service);
     }
 
     private <A, B> ServerCall.Listener<A> admit(RequestContext arrived, ServerCall<A, B> call,
             Metadata headers, Handler<A, B> service) {
         ApiMethod method = MethodTable.of(call.getMethodDescriptor());
         Timing timing = timings.of(method, call, headers);
-        Permit permit = permits.of(method, call, headers);
+        Permit permit = permits.of(method, call, headers, timing);
         Admission admission = new Admission(member, method, headers);
         Status refusal = admission.refusalOfCall(headers);
         if (refusal == null) {

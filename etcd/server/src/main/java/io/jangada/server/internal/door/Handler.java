@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.door;
 
-import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -20,8 +19,8 @@ public interface Handler<A, B> extends ServerCallHandler<A, B> {
     static <A, B> Handler<A, B> of(ServerCallHandler<A, B> handler) {
         return handler instanceof Handler<A, B> own
                 ? own
-                : (context, call, headers) -> Contexts.interceptCall(context.toAmbient(), call,
-                        headers, handler);
+                : (context, call, headers) -> new AmbientListener<>(() -> context, handler, call,
+                        headers);
     }
 
     /** The handler of a method with one request and one response. */

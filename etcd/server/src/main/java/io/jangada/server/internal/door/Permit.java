@@ -17,9 +17,10 @@ public interface Permit {
     /** Issues the permits. */
     interface Source {
         /** Checks no call. */
-        Source NONE = (method, call, headers) -> Permit.NONE;
+        Source NONE = (method, call, headers, timing) -> Permit.NONE;
 
-        Permit of(ApiMethod method, ServerCall<?, ?> call, Metadata headers);
+        /** {@code timing} records a wait for the member to catch up. */
+        Permit of(ApiMethod method, ServerCall<?, ?> call, Metadata headers, Timing timing);
     }
 
     /** The caller of the latest request. */
@@ -28,6 +29,11 @@ public interface Permit {
     /** That caller, at the newest revision of users and roles for which its credential is valid. */
     default Caller renewedCaller() {
         return caller();
+    }
+
+    /** This permit as it is now. Later requests do not change the result. */
+    default Permit snapshot() {
+        return this;
     }
 
     /** The address by which the client's password guesses are counted; empty if it has none. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All that belongs to one call besides its messages. The transport creates it, the {@link FrontDoor} adds the permit and the timing, and
- * the services pass it on as an argument. Immutable; any thread may use it.
+ * the services pass it on as an argument. Any thread may use it. The permit changes with each request of a stream.
  *
  * @param lifetime is cancelled when the call is over: answered, cancelled, or past its deadline
  * @param ticket asks the scheduler for the call's turns
@@ -74,6 +74,11 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
         return new RequestContext(lifetime, ticket, transport,
                 given.equals(Permit.NONE) ? permit : given,
                 begun.equals(Timing.NONE) ? timing : begun);
+    }
+
+    /** For work that a call waits for before it has a caller. */
+    public static RequestContext timedBy(Timing timing) {
+        return NONE.admitted(Permit.NONE, timing);
     }
 
     /** The same call, in the name of {@code other}. */

@@ -105,7 +105,7 @@ public final class AssembledMember {
     /* While the member applies old entries again, it may find that it must be rebuilt. The caller learns that from stopped(), as if it were
      * found a moment later. */
     private void giveUp(StartException why) throws StartException {
-        var unusedEnd = release(CLOSE_MAX);
+        release(CLOSE_MAX).getNow(null); // Rethrows a failure of the release.
         if (!ending.isForARebuild()) {
             throw why;
         }

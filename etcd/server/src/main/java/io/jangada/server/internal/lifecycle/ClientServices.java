@@ -31,6 +31,8 @@ import io.jangada.server.grpc.Quota;
 import io.jangada.server.grpc.TraceService;
 import io.jangada.server.internal.door.FrontDoor;
 import io.jangada.server.internal.door.OpenStreams;
+import io.jangada.server.internal.door.Permit;
+import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.door.RequestTimer;
 import io.jangada.server.internal.door.Restrictions;
 import io.jangada.server.internal.health.ReportService;
@@ -130,7 +132,9 @@ final class ClientServices implements AutoCloseable {
         OpenStreams streams = parts.restrictions().streams();
         streams.monitorLeader(member.loop(), state::hasLeader,
                 Duration.ofMillis(member.config().electionTimeoutMillis()));
-        return new FrontDoor(state, access.permits(), timer, streams);
+        Permit.Source permits = access.permits(timing -> (caughtUp, failed) -> member
+                .readIndexFor(RequestContext.timedBy(timing), caughtUp, failed));
+        return new FrontDoor(state, permits, timer, streams);
     }
 
     List<ServerServiceDefinition> services() {

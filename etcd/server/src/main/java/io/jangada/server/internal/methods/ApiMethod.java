@@ -9,19 +9,18 @@ import java.util.Set;
  * A row of the {@link MethodTable}: all that a member knows about a method before its handler runs. Immutable.
  *
  * @param name the full name, {@code package.Service/Method}
- * @param isServedIfCorrupt whether a member with a CORRUPT alarm serves it. Operators need these methods; etcd also serves reads
- * @param jsonPaths its paths under {@code /v3/}; the first is the usual one
+ * @param jsonPaths its paths under {@code /v3/}; the first is the usual one. Only etcd's own services may have any
  */
 public record ApiMethod(String name, Effect effect, Permission permission, Checked checked,
-        OnLearner onLearner, OnStandby onStandby, boolean isServedIfCorrupt, Set<Trait> traits,
+        OnLearner onLearner, OnStandby onStandby, OnCorrupt onCorrupt, Set<Trait> traits,
         List<String> jsonPaths) {
     /** What a call does with the member's state. */
     public enum Effect {
-        /** It reads the store in the lanes for reads. A member that sheds such a call reports a refusal. */
+        /** It reads the store, and may take a reader thread. A member that sheds such a call reports a refusal. */
         SCAN,
         /** It changes nothing, and is no scan. */
         READ,
-        /** It takes a lane for writes, and its log entry alone decides the response. So it does not wait for a lazy member. */
+        /** Its log entry alone decides the response. So it does not wait for a lazy member. */
         WRITE,
         /** The leader decides the response. This member reads only the lease's keys, to check the permission. */
         RENEWAL,
@@ -67,6 +66,11 @@ public record ApiMethod(String name, Effect effect, Permission permission, Check
         YES, NO,
         /** Not while a snapshot fills the store: missing keys would mislead the client. */
         FILLED
+    }
+
+    /** Whether a member with a CORRUPT alarm serves the method. It serves what operators need; etcd also serves reads. */
+    public enum OnCorrupt {
+        YES, NO
     }
 
     /** What sets a few methods apart. */

@@ -4,6 +4,7 @@ package io.jangada.server.internal.methods;
 import io.grpc.MethodDescriptor;
 import io.jangada.server.internal.methods.ApiMethod.Checked;
 import io.jangada.server.internal.methods.ApiMethod.Effect;
+import io.jangada.server.internal.methods.ApiMethod.OnCorrupt;
 import io.jangada.server.internal.methods.ApiMethod.OnLearner;
 import io.jangada.server.internal.methods.ApiMethod.OnStandby;
 import io.jangada.server.internal.methods.ApiMethod.Permission;
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
 /**
  * All methods that clients can call. {@link ApiMethod} explains the columns. Immutable.
  *
- * <p>Two things depend on the request, and have no column. Its cost chooses between the small and the large lane. And a member without a
+ * <p>Two things depend on the request, and have no column. The handler chooses its lanes by its cost. And a member without a
  * leader lets any call begin, unless the call has the header {@code hasleader}.
  */
 public final class MethodTable {
@@ -115,7 +116,7 @@ public final class MethodTable {
         return found != null
                 ? found
                 : new ApiMethod(name, Effect.MIXED, Permission.NOBODY, Checked.ONCE, OnLearner.NO,
-                        OnStandby.YES, false, Set.of(), List.of());
+                        OnStandby.YES, OnCorrupt.NO, Set.of(), List.of());
     }
 
     /** All rows, in the order of the table. */
@@ -129,7 +130,9 @@ public final class MethodTable {
         for (String line : TABLE.lines().skip(1).toList()) {
             if (line.startsWith(" ")) {
                 ApiMethod method = row(service, line.strip().split(" +", -1));
-                methods.put(method.name(), method);
+                if (methods.put(method.name(), method) != null) {
+                    throw new IllegalStateException("two rows for " + method.name());
+                }
             } else {
                 service = line;
             }
@@ -141,7 +144,7 @@ public final class MethodTable {
         return new ApiMethod(service + "/" + cells[0], value(Effect.class, cells[1]),
                 value(Permission.class, cells[2]), value(Checked.class, cells[3]),
                 value(OnLearner.class, cells[4]), value(OnStandby.class, cells[5]),
-                cells[6].equals("yes"),
+                value(OnCorrupt.class, cells[6]),
                 list(cells[7]).stream().map(trait -> value(Trait.class, trait))
                         .collect(Collectors.toSet()),
                 list(cells[8]));

@@ -45,6 +45,7 @@ class FrontDoorTest {
     private final List<String> ends = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
+    private Runnable whileAStreamBegins = () -> {};
     private boolean isLearner;
     private boolean hasLeader = true;
     private final FrontDoor door = new FrontDoor(new MemberState() {
@@ -67,7 +68,7 @@ class FrontDoorTest {
         public StandbyRecord standby() {
             return restrictions.standby();
         }
-    }, (method, call, headers) -> () -> USER, Timing.Source.NONE, restrictions.streams());
+    }, (method, call, headers, timing) -> () -> USER, Timing.Source.NONE, restrictions.streams());
 
     @AfterEach
     void stop() {
@@ -159,6 +160,48 @@ class FrontDoorTest {
     }
 
     @Test
+    void restrictionEndsAStreamThatIsJustBeginning() throws IOException {
+        whileAStreamBegins = () -> restrictions.setCorrupt(true);
+
+        call(WatchGrpc.getWatchMethod());
+
+        assertThat(ends).containsExactly("Watch etcdserver: corrupt cluster");
+    }
+
+    @Test
+    void headerForUnfinishedDataCountsOnlyOnAStandby() throws IOException {
+        call(WatchGrpc.getWatchMethod(), "jangada-unfinished");
+
+        restrictions.setStandby(FILLING);
+
+        assertThat(ends).containsExactly("Watch jangada: a snapshot is filling this standby");
+    }
+
+    @Test
+    void waitingLockOutlastsTheLossOfTheLeader() throws IOException {
+        call(LockGrpc.getLockMethod(), "hasleader");
+        call(WatchGrpc.getWatchMethod(), "hasleader");
+
+        restrictions.streams().all().forEach(AdmittedCall::endIfLeaderIsRequired);
+
+        assertThat(ends).containsExactly("Watch etcdserver: no leader");
+    }
+
+    @Test
+    void restrictedMembersServeOnlyWhatIsSafe() {
+        assertThat(MethodTable.all()).allSatisfy(method -> {
+            String name = method.name();
+            assertThat(method.onCorrupt() == ApiMethod.OnCorrupt.YES).as(name)
+                    .isEqualTo(name.matches(".*(Cluster|Maintenance|Health)/.*"));
+            assertThat(method.onLearner() == ApiMethod.OnLearner.YES).as(name)
+                    .isEqualTo(name.matches(".*/(Status|Snapshot)|jangada.Health/.*"));
+            assertThat(method.onStandby() == ApiMethod.OnStandby.FILLED).as(name)
+                    .isEqualTo(
+                            name.matches(".*/(Range.*|Txn|Snapshot|Leader|Observe)|.*Watch/Watch"));
+        });
+    }
+
+    @Test
     void consoleThatMayNotEditCallsOnlyReads() {
         assertThat(MethodTable.all()).filteredOn(method -> method.is(ApiMethod.Trait.CONSOLE))
                 .extracting(ApiMethod::effect)
@@ -192,6 +235,7 @@ class FrontDoorTest {
                 .getType() == MethodDescriptor.MethodType.UNARY
                         ? Handler.unary((request, out) -> served.add(out))
                         : (context, call, headers) -> {
+                            whileAStreamBegins.run();
                             call.request(1);
                             return new ServerCall.Listener<>() {};
                         };
