@@ -137,8 +137,8 @@ final class CallPermit implements Permit {
         refusalInStream = null;
     }
 
-    private synchronized void refusedInStream(EtcdError error) {
-        caller = Caller.ANONYMOUS;
+    private synchronized void show(Caller shown, @Nullable EtcdError error) {
+        caller = shown;
         refusalInStream = error;
     }
 
@@ -221,8 +221,10 @@ final class CallPermit implements Permit {
 
         private void refuse(EtcdError error) {
             if (method.checked() == Checked.IN_STREAM) {
-                refusedInStream(error);
+                Caller before = caller;
+                show(Caller.ANONYMOUS, error);
                 pass.run();
+                show(before, null);
             } else {
                 end.accept(error);
             }

@@ -64,7 +64,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
         WatchStream stream = new WatchStream(member, hub, loop,
                 (ServerCallStreamObserver<WatchResponse>) out, access, streams, messages,
-                RequestContext.of(out));
+                RequestContext.of(out).ticket());
         return stream.requests();
     }
 

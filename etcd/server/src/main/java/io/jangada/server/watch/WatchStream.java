@@ -64,7 +64,6 @@ final class WatchStream {
     private final WatchStreams all;
     private final EventMessages messages;
     private final Ticket ticket;
-    private final Permit permit;
     private final EventTurns turns;
     private final Map<Long, Watcher> watchers = new TreeMap<>();
     private final ProgressRequests progress;
@@ -77,10 +76,9 @@ final class WatchStream {
 
     WatchStream(LocalMember member, WatchHub hub, EventLoop loop,
             ServerCallStreamObserver<WatchResponse> out, AccessGuard access,
-            WatchStreams all, EventMessages messages, RequestContext call) {
+            WatchStreams all, EventMessages messages, Ticket ticket) {
         this.messages = messages;
-        this.ticket = call.ticket();
-        this.permit = call.permit();
+        this.ticket = ticket;
         this.turns = new EventTurns(ticket, loop, out::isReady);
         this.member = member;
         this.hub = hub;
@@ -103,6 +101,7 @@ final class WatchStream {
         return new StreamObserver<>() {
             @Override
             public void onNext(WatchRequest request) {
+                Permit permit = RequestContext.of(out).permit(); // An ambient context has one for each request.
                 Caller caller = permit.caller();
                 Optional<EtcdError> refusal = permit.refusalInStream();
                 long bytes = REQUEST_BYTES + (long) request.getSerializedSize();

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Context;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
+import io.grpc.stub.ServerCalls;
 import io.jangada.api.auth.Permission;
 import io.jangada.api.election.ElectionGrpc;
 import io.jangada.api.election.LeaderRequest;
@@ -36,15 +38,26 @@ import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
+import io.jangada.api.etcd.WatchResponse;
 import io.jangada.api.lock.LockGrpc;
 import io.jangada.api.lock.LockRequest;
 import io.jangada.mvcc.ApplyBatch;
+import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.WatchHub;
+import io.jangada.mvcc.WatchLimits;
+import io.jangada.mvcc.backend.MemoryBackend;
+import io.jangada.server.VirtualMember;
+import io.jangada.server.apply.Applier;
+import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.grpc.ApiVersionGuard;
 import io.jangada.server.internal.door.EventQueue;
 import io.jangada.server.internal.door.Permit;
 import io.jangada.server.internal.door.Timing;
 import io.jangada.server.internal.methods.MethodTable;
+import io.jangada.server.member.LocalMember;
+import io.jangada.server.watch.WatchService;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -102,17 +115,55 @@ final class AccessGuardTest {
                             public void onMessage(WatchRequest request) {
                                 kept.add(Context.current());
                             }
+
+                            @Override
+                            public void onCancel() {
+                                kept.add(Context.current());
+                            }
                         }));
 
-        for (String key : List.of("y", "b")) {
+        for (String key : List.of("y", "b", "y")) {
             requests.onMessage(WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key))).build());
         }
+
+        requests.onCancel();
 
         assertThat(kept.getFirst().call(AccessGuard::currentRefusal))
                 .contains(EtcdError.PERMISSION_DENIED);
         assertThat(kept.getLast().call(AccessGuard::currentRefusal)).isEmpty();
         assertThat(kept.getLast().call(Caller::current).user()).isEqualTo("u");
+    }
+
+    @Test
+    void watchServiceThatGetsItsRequestsLateUsesTheDecisionOnEach() throws Exception {
+        VirtualMember virtual = new VirtualMember();
+        MvccStore store = MvccStore.open(new MemoryBackend());
+        LocalMember member = virtual.start(store,
+                new Applier(store, List.of(), new ApplyObserver() {}, new AuthStore()));
+        var service = new WatchService(member,
+                WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT), virtual.loop(),
+                fixture.guard);
+        var handler = ServerCalls
+                .<WatchRequest, WatchResponse>asyncBidiStreamingCall(service::watch);
+        var client = new FakeCall<>(WatchGrpc.getWatchMethod());
+        ServerCall.Listener<WatchRequest> requests = fixture.guard.interceptCall(client, asUser(),
+                (call, headers) -> new SimpleForwardingServerCallListener<>(
+                        handler.startCall(call, headers)) {
+                    @Override
+                    public void onMessage(WatchRequest request) {
+                        virtual.loop()
+                                .execute(Context.current().wrap(() -> super.onMessage(request)));
+                    }
+                });
+
+        for (String key : List.of("y", "b")) {
+            requests.onMessage(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key))).build());
+        }
+        virtual.loops().runFor(Duration.ofSeconds(1));
+
+        assertThat(client.sent).extracting(WatchResponse::getCanceled).containsExactly(true, false);
     }
 
     @Test

@@ -4,7 +4,6 @@ package io.jangada.server.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.WatchCancelRequest;
 import io.jangada.api.etcd.WatchCreateRequest;
@@ -26,7 +25,6 @@ import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.scheduler.Capacities;
 import io.jangada.server.internal.scheduler.ClientName;
 import io.jangada.server.internal.scheduler.Lane;
@@ -385,8 +383,7 @@ class EventTurnsTest {
         private final Ticket ticket = scheduler
                 .openCall(new ClientName(ClientName.Kind.USER, "agent"), this, client::cancel);
         private final StreamObserver<WatchRequest> requests = new WatchStream(member, hub,
-                virtual.loop(), client, access, streams, messages,
-                new RequestContext(Context.ROOT, ticket, null)).requests();
+                virtual.loop(), client, access, streams, messages, ticket).requests();
         private final List<Watcher> watchers = new ArrayList<>();
         private final Queue<Unread> unread = new ArrayDeque<>();
         private final List<Long> progress = new ArrayList<>();

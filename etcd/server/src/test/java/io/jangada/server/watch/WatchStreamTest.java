@@ -24,7 +24,7 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +57,7 @@ class WatchStreamTest {
                 () -> 0, () -> 0, new SplittableRandom(1)),
                 (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty());
         requests = new WatchStream(member, WatchHub.attach(store, loop, WatchLimits.DEFAULT), loop,
-                client, access, streams, new EventMessages(), RequestContext.NONE)
+                client, access, streams, new EventMessages(), Ticket.UNSCHEDULED)
                 .requests();
     }
 

@@ -136,7 +136,7 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
             if (refusal == null) {
                 events.run(() -> checkOnceAwake(request));
             } else {
-                end(refusal);
+                close(refusal, new Metadata());
             }
         }
 
