@@ -177,6 +177,10 @@ public final class ClusterChanges {
 
     /* With --strict-reconfig-check=false, the operator is responsible for the quorum. The removal has two steps, as in Membership. */
     private CompletableFuture<ChangeResult> removeUnchecked(long id) {
+        // The core refuses the second step until it has heard that the first is applied. A retry of both steps could fail in the same way.
+        if (member.status().confState().learners().contains(id)) {
+            return changeUnchecked(ConfChangeType.REMOVE_NODE, id);
+        }
         return changeUnchecked(ConfChangeType.ADD_LEARNER_NODE, id)
                 .thenCompose(first -> first instanceof ChangeResult.Done
                         ? changeUnchecked(ConfChangeType.REMOVE_NODE, id)

@@ -9,8 +9,10 @@ import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +73,24 @@ class ClusterChangesTest {
         assertThat(answers).containsExactly("done", "done", EtcdError.MEMBER_NOT_FOUND.name());
     }
 
+    @Test
+    void uncheckedRemovalOfALearnerTakesOneEntry() throws Exception {
+        addLearner();
+        runForSeconds(1);
+        long lastIndex = leader.status().last().index();
+        var config = ServerConfig.builder("m", Path.of("/unused")).strictReconfigCheck(false)
+                .build();
+
+        make(new LocalMember(config, 1, 1, leader.store(), leader.node(), virtual.loop(),
+                virtual.loops().clock(), virtual.loops().background()),
+                new ClusterChange.Remove(ADDED));
+        runForSeconds(1);
+
+        assertThat(answers).containsExactly("done", "done");
+        assertThat(leader.status().confState().learners()).isEmpty();
+        assertThat(leader.status().last().index()).isEqualTo(lastIndex + 1);
+    }
+
     /** The new voter never starts, so the leader waits the whole time for it to catch up. */
     private void beginChangeThatTakes(Duration span) {
         var ignored = leader.node().membership()
@@ -82,7 +102,11 @@ class ClusterChangesTest {
     }
 
     private void make(ClusterChange change) {
-        new ClusterChanges(leader, peer -> true).make(change, new ClusterChanges.Answer() {
+        make(leader, change);
+    }
+
+    private void make(LocalMember member, ClusterChange change) {
+        new ClusterChanges(member, peer -> true).make(change, new ClusterChanges.Answer() {
             @Override
             public void done(List<Member> members) {
                 answers.add("done");
