@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.simulation.internal.Dice;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.zip.CRC32C;
  * the part. So one part can draw more or fewer numbers without changing the numbers that other
  * parts draw.
  */
-final class Chance {
+final class Chance implements Dice {
     private final SplittableRandom random;
 
     private Chance(long seed) {
@@ -31,7 +32,8 @@ final class Chance {
         return random.split();
     }
 
-    boolean once(int in) {
+    @Override
+    public boolean once(int in) {
         return in > 0 && random.nextInt(in) == 0;
     }
 
@@ -40,13 +42,13 @@ final class Chance {
         return random.nextInt(1_000) < permille;
     }
 
-    /** Returns a number from {@code least} to {@code most}, both included. */
-    int between(int least, int most) {
+    @Override
+    public int between(int least, int most) {
         return random.nextInt(least, most + 1);
     }
 
-    /** Returns a number from 0 to {@code bound}, exclusive. */
-    long below(long bound) {
+    @Override
+    public long below(long bound) {
         return random.nextLong(bound);
     }
 
@@ -59,7 +61,8 @@ final class Chance {
         return least.toNanos() + (long) (part * part * part * (most.toNanos() - least.toNanos()));
     }
 
-    Duration span(Duration least, Duration most) {
+    @Override
+    public Duration span(Duration least, Duration most) {
         return Duration.ofNanos(nanos(least, most));
     }
 
@@ -72,7 +75,8 @@ final class Chance {
         return drawn;
     }
 
-    <T> T oneOf(List<T> values) {
+    @Override
+    public <T> T oneOf(List<T> values) {
         return values.get(random.nextInt(values.size()));
     }
 }

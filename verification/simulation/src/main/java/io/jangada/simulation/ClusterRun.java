@@ -117,7 +117,7 @@ final class ClusterRun {
         nemesis.end();
         recover();
         world.unknowns().end();
-        check();
+        check(world.trueOutcomes().of(history.build(), world.loops().clock().nanos()));
         if (!world.shards().isEmpty()) {
             new SleepChecks(world, shardCalls).run();
         }
@@ -226,8 +226,8 @@ final class ClusterRun {
         }
     }
 
-    private void check() {
-        History known = world.trueOutcomes().of(history.build(), world.loops().clock().nanos());
+    /** Throws a {@link Violation} unless the checker accepts {@code known}. */
+    static void check(History known) {
         switch (RevisionChecker.check(known)) {
             case Passed ignored -> {
             }

@@ -5,8 +5,6 @@ import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.checker.etcd.Effects;
-import io.jangada.checker.history.Bytes;
-import io.jangada.checker.history.Compare;
 import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Operation;
@@ -18,9 +16,10 @@ import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
+import io.jangada.simulation.internal.client.RandomRequests;
+import io.jangada.simulation.internal.client.Recorder;
 import io.jangada.simulation.wire.EtcdWords;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,18 +32,14 @@ final class SimulatedClient {
     private static final Duration QUICK = Duration.ofNanos(30_000);
     private static final Duration SLOW = Duration.ofMillis(3);
     private static final Duration PATIENCE = Duration.ofSeconds(8);
-    private static final long TTL_SECONDS_MAX = 10;
 
     private final World world;
     private final long id;
-    private final Chance chance;
     private final Crowd crowd;
     private final Chance renewals;
     private final HistoryBuilder history;
     private final Expiries expiries;
-    private final List<Long> leases = new ArrayList<>();
-    private long written;
-    private long seenRevision = 1;
+    private final RandomRequests requests;
     private boolean over;
     private boolean idle = true;
     private @Nullable Call last;
@@ -58,7 +53,8 @@ final class SimulatedClient {
         this.crowd = crowd;
         this.history = history;
         this.expiries = expiries;
-        chance = crowd.chance();
+        requests = new RandomRequests(crowd.chance(), id, world.scenario().options().keys(),
+                KeyRange.all());
         renewals = Chance.of(world.scenario().seed(), "renewals of client " + id);
     }
 
@@ -82,16 +78,16 @@ final class SimulatedClient {
      * empty. Reports to {@code done} whether the write succeeded.
      */
     void write(List<SimulatedMember> members, Consumer<Boolean> done) {
-        ask(members.isEmpty() ? world.processes() : members, put(),
+        ask(members.isEmpty() ? world.processes() : members, requests.put(),
                 response -> done.accept(response instanceof Response.Put));
     }
 
     private void ask() {
         if (!over) {
-            if (!leases.isEmpty() && renewals.once(8)) {
-                keepAlive(renewals.oneOf(leases));
+            if (!requests.leases().isEmpty() && renewals.once(8)) {
+                keepAlive(renewals.oneOf(requests.leases()));
             }
-            ask(world.processes(), request(), ignored -> begin());
+            ask(world.processes(), requests.next(), ignored -> begin());
         }
     }
 
@@ -147,84 +143,6 @@ final class SimulatedClient {
         } else {
             open.end(new Response.Unknown());
         }
-    }
-
-    // Returns a random request.
-
-    private Request request() {
-        int kind = chance.between(0, 99);
-        if (kind < 35) {
-            return put();
-        }
-        if (kind < 65) {
-            return new Request.Range(KeyRange.of(key()), 0, 0, Request.Content.KEYS_AND_VALUES,
-                    consistency());
-        }
-        if (kind < 72) {
-            return new Request.Range(KeyRange.all(),
-                    chance.once(3) ? Math.max(1, seenRevision - chance.below(10)) : 0,
-                    chance.once(2) ? chance.between(1, 5) : 0,
-                    chance.once(5) ? Request.Content.COUNT : Request.Content.KEYS_AND_VALUES,
-                    consistency());
-        }
-        if (kind < 80) {
-            return new Request.DeleteRange(chance.once(10) ? KeyRange.all() : KeyRange.of(key()),
-                    chance.once(2));
-        }
-        if (kind < 92) {
-            return txn();
-        }
-        if (kind < 94) {
-            return new Request.Compact(Math.max(1, seenRevision - chance.below(20)));
-        }
-        if (kind < 98 || leases.isEmpty()) {
-            return new Request.LeaseGrant(1 + chance.below(Long.MAX_VALUE),
-                    1 + chance.below(TTL_SECONDS_MAX));
-        }
-        return new Request.LeaseRevoke(chance.oneOf(leases));
-    }
-
-    private Request.Consistency consistency() {
-        return chance.once(5) ? Request.Consistency.SERIALIZABLE : Request.Consistency.LINEARIZABLE;
-    }
-
-    private Bytes key() {
-        return Bytes.utf8("key" + chance.below(world.scenario().options().keys()));
-    }
-
-    private Request.Put put() {
-        String value = "c" + id + "-" + written++
-                + "x".repeat(chance.once(8) ? chance.between(0, 2_000) : 0);
-        long lease = !leases.isEmpty() && chance.once(6) ? chance.oneOf(leases) : 0;
-        return new Request.Put(key(), Bytes.utf8(value), lease, chance.once(3));
-    }
-
-    private Request txn() {
-        Bytes key = key();
-        Compare compare = chance.once(3)
-                ? Compare.number(key, Compare.Target.CREATE, Compare.Relation.EQUAL, 0)
-                : Compare.number(key, Compare.Target.MOD, Compare.Relation.LESS,
-                        seenRevision - chance.below(5));
-        Request.Put put = put();
-        List<Request.Op> success = new ArrayList<>(List.of(put));
-        if (chance.once(2)) {
-            success.add(new Request.Range(key()));
-        }
-        if (chance.once(3)) {
-            Bytes other = key();
-            if (!other.equals(put.key())) {
-                success.add(new Request.DeleteRange(KeyRange.of(other), true));
-            }
-        }
-        if (chance.once(2)) { // The last operation may be one that the store refuses.
-            success.add(success.removeFirst());
-        }
-        if (chance.once(3)) {
-            success.add(new Request.Txn(List.of(Compare.number(put.key(), Compare.Target.MOD,
-                    Compare.Relation.GREATER, seenRevision - chance.below(5))),
-                    List.of(new Request.Range(put.key())), List.of()));
-        }
-        return new Request.Txn(List.of(compare), success, List.of(new Request.Range(key)));
     }
 
     /** One request and its answer. */
@@ -288,7 +206,7 @@ final class SimulatedClient {
         @Override
         public void failed(EtcdError error) {
             world.invariants().failed(number, error);
-            answer(Translation.failure(error));
+            answer(Recorder.failure(error));
         }
 
         private void answer(Response response) {
@@ -310,14 +228,7 @@ final class SimulatedClient {
             }
             world.trace().count(now, id);
             mark(response);
-            seenRevision = Math.max(seenRevision, response.revision());
-            if (response instanceof Response.LeaseGrant granted) {
-                leases.add(granted.lease());
-            }
-            if (response instanceof Response.Refused refused
-                    && refused.reason() == Response.Reason.LEASE_NOT_FOUND && !leases.isEmpty()) {
-                leases.removeFirst();
-            }
+            requests.learn(response);
             then.accept(response);
         }
 

@@ -52,6 +52,10 @@ public final class Simulation {
     }
 
     private void run() {
+        if (scenario.seed() >= ServerRun.ALONE_SEED) {
+            loops.runFor(new ServerRun(scenario, trace).run());
+            return;
+        }
         if (scenario.seed() >= RepairRun.ALONE_SEED) {
             loops.runFor(new RepairRun(scenario.seed(), trace).run(scenario.span()));
             return;
@@ -74,6 +78,9 @@ public final class Simulation {
         }
         if (RepairRun.takesPart(scenario)) {
             new RepairRun(scenario.seed(), trace).run(scenario.span());
+        }
+        if (ServerRun.takesPart(scenario)) {
+            new ServerRun(scenario, trace).run();
         }
     }
 

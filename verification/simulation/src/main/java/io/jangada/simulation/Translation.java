@@ -9,9 +9,7 @@ import io.jangada.checker.history.Event;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.KeyValue;
 import io.jangada.checker.history.Request;
-import io.jangada.checker.history.Response;
 import io.jangada.mvcc.EventType;
-import io.jangada.server.error.EtcdError;
 import io.jangada.simulation.wire.EtcdWords;
 
 /** Converts between the checker's types and the server's internal ones. Pure. */
@@ -68,18 +66,5 @@ final class Translation {
                 : KeyValue.NONE;
         return new Event(put ? Event.Kind.PUT : Event.Kind.DELETE,
                 put ? kv : KeyValue.deleted(kv.key(), kv.modRevision()), before);
-    }
-
-    /** Returns the response for a server error: a refusal, or an unknown outcome. */
-    static Response failure(EtcdError error) {
-        return switch (error) {
-            case COMPACTED -> new Response.Refused(Response.Reason.COMPACTED);
-            case FUTURE_REVISION -> new Response.Refused(Response.Reason.FUTURE_REVISION);
-            case LEASE_NOT_FOUND -> new Response.Refused(Response.Reason.LEASE_NOT_FOUND);
-            case LEASE_EXISTS -> new Response.Refused(Response.Reason.LEASE_EXISTS);
-            default -> error.isRefusal()
-                    ? new Response.Refused(Response.Reason.OTHER)
-                    : new Response.Unknown();
-        };
     }
 }

@@ -7,6 +7,7 @@ import io.jangada.checker.history.Operation;
 import io.jangada.checker.history.Response;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.error.EtcdError;
+import io.jangada.simulation.internal.client.Recorder;
 import io.jangada.simulation.wire.EtcdWords;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ final class TrueOutcomes {
         outcomes.put(number, switch (result) {
             case ApplyResult.Done(MessageLite response, long revision) ->
                 EtcdWords.response(response, revision);
-            case ApplyResult.Rejected(EtcdError error) -> Translation.failure(error);
+            case ApplyResult.Rejected(EtcdError error) -> Recorder.failure(error);
         });
     }
 

@@ -76,7 +76,8 @@ final class Hunt {
         long begunNanos = System.nanoTime();
         boolean isRepair = bug.firstSeed() == RepairRun.ALONE_SEED;
         long runs = isRepair ? REPAIR_RUNS_PER_SEED * seeds : seeds;
-        long step = isRepair || bug.firstSeed() == 1 ? 1 : Shards.SEED_STEP;
+        boolean isAlone = isRepair || bug.firstSeed() == ServerRun.ALONE_SEED;
+        long step = isAlone || bug.firstSeed() == 1 ? 1 : Shards.SEED_STEP;
         for (long run = 0; run < runs; run++) {
             long seed = bug.firstSeed() + run * step;
             Scenario chosen = Scenario.of(seed, EnumSet.allOf(Fault.class), span);

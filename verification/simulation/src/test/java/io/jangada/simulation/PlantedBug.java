@@ -32,6 +32,7 @@ record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, S
     private static final String OF_A_PROGRAM = "Groups: of a program";
     private static final String OLD = "Groups: old";
     private static final String REPAIRED = "Groups: repaired";
+    private static final String OF_SERVERS = "Groups: of whole servers";
     private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";
     private static final String CHANGE = "@@ -";
@@ -107,6 +108,9 @@ record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, S
         }
         if (lines.contains(REPAIRED)) {
             return RepairRun.ALONE_SEED;
+        }
+        if (lines.contains(OF_SERVERS)) {
+            return ServerRun.ALONE_SEED;
         }
         if (lines.contains(OLD)) {
             return LongRun.FIRST_SEED;

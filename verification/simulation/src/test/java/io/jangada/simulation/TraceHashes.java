@@ -16,13 +16,15 @@ final class TraceHashes {
         lines(Integer.parseInt(args[0])).forEach(System.out::println);
     }
 
-    /** Runs the seeds from 1 to {@code seeds}, and returns a line for each. */
+    /** Runs the seeds from 1 to {@code seeds} and one of whole servers, and returns a line for each. */
     static List<String> lines(int seeds) {
-        return LongStream.rangeClosed(1, seeds).mapToObj(seed -> {
-            Verdict verdict = Simulation
-                    .run(Scenario.of(seed, EnumSet.allOf(Fault.class), SPAN));
-            return "%d %016x %s".formatted(seed, verdict.traceHash(),
-                    verdict.getClass().getSimpleName());
-        }).toList();
+        return LongStream
+                .concat(LongStream.rangeClosed(1, seeds), LongStream.of(ServerRun.ALONE_SEED))
+                .mapToObj(seed -> {
+                    Verdict verdict = Simulation
+                            .run(Scenario.of(seed, EnumSet.allOf(Fault.class), SPAN));
+                    return "%d %016x %s".formatted(seed, verdict.traceHash(),
+                            verdict.getClass().getSimpleName());
+                }).toList();
     }
 }

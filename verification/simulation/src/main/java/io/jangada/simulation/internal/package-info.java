@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The virtual platform on which the simulator runs a whole member. It is not an API. */
+/** The virtual world of whole servers and their clients. All classes in and below this package belong to the thread of their run. */
 @NullMarked
 package io.jangada.simulation.internal;
 

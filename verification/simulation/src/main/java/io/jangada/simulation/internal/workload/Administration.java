@@ -1,0 +1,156 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation.internal.workload;
+
+import com.google.protobuf.ByteString;
+import io.jangada.api.auth.Permission;
+import io.jangada.api.etcd.AlarmRequest;
+import io.jangada.api.etcd.AlarmType;
+import io.jangada.api.etcd.AuthEnableRequest;
+import io.jangada.api.etcd.AuthGrpc;
+import io.jangada.api.etcd.AuthRoleAddRequest;
+import io.jangada.api.etcd.AuthRoleDeleteRequest;
+import io.jangada.api.etcd.AuthRoleGetRequest;
+import io.jangada.api.etcd.AuthRoleGrantPermissionRequest;
+import io.jangada.api.etcd.AuthRoleListRequest;
+import io.jangada.api.etcd.AuthRoleRevokePermissionRequest;
+import io.jangada.api.etcd.AuthStatusRequest;
+import io.jangada.api.etcd.AuthUserAddRequest;
+import io.jangada.api.etcd.AuthUserChangePasswordRequest;
+import io.jangada.api.etcd.AuthUserDeleteRequest;
+import io.jangada.api.etcd.AuthUserGetRequest;
+import io.jangada.api.etcd.AuthUserGrantRoleRequest;
+import io.jangada.api.etcd.AuthUserListRequest;
+import io.jangada.api.etcd.AuthUserRevokeRoleRequest;
+import io.jangada.api.etcd.AuthenticateRequest;
+import io.jangada.api.etcd.ClusterGrpc;
+import io.jangada.api.etcd.HashKVRequest;
+import io.jangada.api.etcd.HashRequest;
+import io.jangada.api.etcd.LeaseGrpc;
+import io.jangada.api.etcd.LeaseLeasesRequest;
+import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.MemberAddRequest;
+import io.jangada.api.etcd.MemberListRequest;
+import io.jangada.api.etcd.MemberPromoteRequest;
+import io.jangada.api.etcd.MemberRemoveRequest;
+import io.jangada.api.etcd.MemberUpdateRequest;
+import io.jangada.api.etcd.MoveLeaderRequest;
+import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.health.HealthCheckRequest;
+import io.jangada.api.health.HealthGrpc;
+import java.time.Duration;
+import java.util.List;
+
+/** The calls of an administrator.  */
+record Administration(Script root) {
+    /** Creates root and {@code user}, who may use all keys that begin with a small letter, and turns authentication on. */
+    Job enableAuth(String user) {
+        return addUser("root").then(addUser(user)).then(
+                root.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()));
+    }
+
+    private Job addUser(String name) {
+        return root
+                .call(AuthGrpc.getUserAddMethod(),
+                        AuthUserAddRequest.newBuilder().setName(name).setPassword(name).build())
+                .then(root.call(AuthGrpc.getRoleAddMethod(),
+                        AuthRoleAddRequest.newBuilder().setName(name).build()))
+                .then(root.call(AuthGrpc.getRoleGrantPermissionMethod(),
+                        AuthRoleGrantPermissionRequest.newBuilder().setName(name)
+                                .setPerm(permission()).build()))
+                .then(root.call(AuthGrpc.getUserGrantRoleMethod(),
+                        AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build()));
+    }
+
+    private static Permission permission() {
+        return Permission.newBuilder().setPermType(Permission.Type.READWRITE)
+                .setKey(ByteString.copyFromUtf8("a")).setRangeEnd(ByteString.copyFromUtf8("~"))
+                .build();
+    }
+
+    /** Creates a user and a role, reads them, changes them, and deletes them. */
+    Job hostGuest() {
+        String name = "guest" + root.client().id();
+        return addUser(name)
+                .then(root.call(AuthGrpc.getUserGetMethod(),
+                        AuthUserGetRequest.newBuilder().setName(name).build()))
+                .then(root.call(AuthGrpc.getRoleGetMethod(),
+                        AuthRoleGetRequest.newBuilder().setRole(name).build()))
+                .then(root.call(AuthGrpc.getUserChangePasswordMethod(),
+                        AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword("new")
+                                .build()))
+                .then(root.call(AuthGrpc.getAuthenticateMethod(),
+                        AuthenticateRequest.newBuilder().setName(name)
+                                .setPassword(root.dice().oneOf(List.of(name, "new"))).build()))
+                .then(root.call(AuthGrpc.getRoleRevokePermissionMethod(),
+                        AuthRoleRevokePermissionRequest.newBuilder().setRole(name)
+                                .setKey(permission().getKey())
+                                .setRangeEnd(permission().getRangeEnd()).build()))
+                .then(root
+                        .call(AuthGrpc.getUserRevokeRoleMethod(),
+                                AuthUserRevokeRoleRequest.newBuilder().setName(name).setRole(name)
+                                        .build())
+                        .beside(root.call(AuthGrpc.getRoleDeleteMethod(),
+                                AuthRoleDeleteRequest.newBuilder().setRole(name).build())))
+                .then(root.call(AuthGrpc.getUserDeleteMethod(),
+                        AuthUserDeleteRequest.newBuilder().setName(name).build()));
+    }
+
+    /** Adds a learner that never starts, moves it, tries to promote it, and removes it. */
+    Job tryLearner() {
+        String url = "http://127.0.1.1:" + root.client().id();
+        return done -> root.client().call(ClusterGrpc.getMemberAddMethod(),
+                MemberAddRequest.newBuilder().addPeerURLs(url).setIsLearner(true).build(),
+                reply -> {
+                    long id = reply.isOk() ? reply.value().getMember().getID() : 1;
+                    root.call(ClusterGrpc.getMemberUpdateMethod(),
+                            MemberUpdateRequest.newBuilder().setID(id).addPeerURLs(url + "0")
+                                    .build())
+                            .then(root.call(ClusterGrpc.getMemberPromoteMethod(),
+                                    MemberPromoteRequest.newBuilder().setID(id).build()))
+                            .then(root.call(ClusterGrpc.getMemberRemoveMethod(),
+                                    MemberRemoveRequest.newBuilder().setID(id).build()))
+                            .start(done);
+                });
+    }
+
+    /** Raises the alarm of a full disk, which refuses writes, and disarms it. */
+    Job testAlarm(long member) {
+        AlarmRequest.Builder alarm = AlarmRequest.newBuilder().setMemberID(member)
+                .setAlarm(AlarmType.NOSPACE);
+        return root
+                .call(MaintenanceGrpc.getAlarmMethod(),
+                        alarm.setAction(AlarmRequest.AlarmAction.ACTIVATE).build())
+                .then(root.sleep(Duration.ofSeconds(1)))
+                .then(root.call(MaintenanceGrpc.getAlarmMethod(),
+                        alarm.setAction(AlarmRequest.AlarmAction.DEACTIVATE).build()));
+    }
+
+    /** Only the leader accepts this call. */
+    Job moveLeader(long member) {
+        return root.call(MaintenanceGrpc.getMoveLeaderMethod(),
+                MoveLeaderRequest.newBuilder().setTargetID(member).build());
+    }
+
+    /** Reads what a monitoring system reads. */
+    Job inspect() {
+        return root.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+                .then(root.call(AuthGrpc.getRoleListMethod(),
+                        AuthRoleListRequest.getDefaultInstance()))
+                .then(root.call(AuthGrpc.getAuthStatusMethod(),
+                        AuthStatusRequest.getDefaultInstance()))
+                .then(root.call(ClusterGrpc.getMemberListMethod(),
+                        MemberListRequest.newBuilder().setLinearizable(root.dice().once(2))
+                                .build()))
+                .then(root.call(LeaseGrpc.getLeaseLeasesMethod(),
+                        LeaseLeasesRequest.getDefaultInstance()))
+                .then(root.call(HealthGrpc.getCheckMethod(),
+                        HealthCheckRequest.getDefaultInstance()))
+                .then(root.call(MaintenanceGrpc.getStatusMethod(),
+                        StatusRequest.getDefaultInstance()))
+                .then(root.call(MaintenanceGrpc.getAlarmMethod(),
+                        AlarmRequest.getDefaultInstance()))
+                .then(root.call(MaintenanceGrpc.getHashMethod(), HashRequest.getDefaultInstance()))
+                .then(root.call(MaintenanceGrpc.getHashKVMethod(),
+                        HashKVRequest.getDefaultInstance()));
+    }
+}

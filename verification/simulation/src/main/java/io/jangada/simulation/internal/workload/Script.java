@@ -1,0 +1,87 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation.internal.workload;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.jangada.checker.history.Bytes;
+import io.jangada.checker.history.KeyRange;
+import io.jangada.checker.history.Request;
+import io.jangada.checker.history.Response;
+import io.jangada.simulation.internal.Dice;
+import io.jangada.simulation.internal.Stage;
+import io.jangada.simulation.internal.client.Client;
+import io.jangada.simulation.internal.client.Recorder;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** The steps from which a workload builds the jobs of one client. */
+record Script(Stage stage, Recorder recorder, Client client) {
+    /** The keys that begin with {@code prefix}, followed by letters or digits. */
+    static KeyRange under(String prefix) {
+        return new KeyRange(Bytes.utf8(prefix), Bytes.utf8(prefix + "~"));
+    }
+
+    Dice dice() {
+        return stage.dice();
+    }
+
+    /** A positive number that no other call returns, in all likelihood. */
+    long unique() {
+        return 1 + dice().below(Long.MAX_VALUE);
+    }
+
+    Request.Put put(String key, int paddingBytes, long lease) {
+        return new Request.Put(Bytes.utf8(key), Bytes.utf8(unique() + "x".repeat(paddingBytes)),
+                lease, false);
+    }
+
+    Request.Txn batch(String prefix, int count, int paddingBytes, long lease) {
+        return new Request.Txn(List.of(), IntStream
+                .range(0, count).<Request.Op>mapToObj(i -> put(prefix + i, paddingBytes, lease))
+                .toList(), List.of());
+    }
+
+    void send(Request request, Consumer<Response> then) {
+        recorder.send(client, request, then);
+    }
+
+    Job send(Supplier<Request> request) {
+        return done -> send(request.get(), ignored -> done.run());
+    }
+
+    /** A call that changes no key. Only its status is checked. */
+    <Q extends Message, R> Job call(MethodDescriptor<Q, R> method, Q request) {
+        return done -> client.call(method, request, ignored -> done.run());
+    }
+
+    Job sleep(Duration max) {
+        return done -> stage.later(dice().span(Duration.ZERO, max), done);
+    }
+
+    /** Runs the job for a new lease, unless the grant fails. */
+    Job withLease(Duration ttl, Function<Long, Job> job) {
+        return done -> send(new Request.LeaseGrant(unique(), ttl.toSeconds()), response -> {
+            if (response instanceof Response.LeaseGrant granted) {
+                job.apply(granted.lease()).start(done);
+            } else {
+                done.run();
+            }
+        });
+    }
+
+    /** Retries until the lease is gone. */
+    Job revoke(long lease) {
+        return done -> send(new Request.LeaseRevoke(lease), response -> {
+            if (response instanceof Response.Done
+                    || response.equals(new Response.Refused(Response.Reason.LEASE_NOT_FOUND))) {
+                done.run();
+            } else {
+                stage.later(Client.BACKOFF, () -> revoke(lease).start(done));
+            }
+        });
+    }
+}

@@ -1,0 +1,153 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation.internal.workload;
+
+import io.grpc.Status;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.WatchCancelRequest;
+import io.jangada.api.etcd.WatchCreateRequest;
+import io.jangada.api.etcd.WatchGrpc;
+import io.jangada.api.etcd.WatchProgressRequest;
+import io.jangada.api.etcd.WatchRequest;
+import io.jangada.api.etcd.WatchResponse;
+import io.jangada.checker.history.Bytes;
+import io.jangada.checker.history.Event;
+import io.jangada.checker.history.KeyRange;
+import io.jangada.checker.history.Request;
+import io.jangada.checker.history.WatchRecorder;
+import io.jangada.checker.history.WatchResponse.Compacted;
+import io.jangada.checker.history.WatchResponse.Created;
+import io.jangada.checker.history.WatchResponse.Events;
+import io.jangada.checker.history.WatchResponse.Progress;
+import io.jangada.simulation.internal.Stage;
+import io.jangada.simulation.internal.client.Call;
+import io.jangada.simulation.internal.client.Client;
+import io.jangada.simulation.wire.EtcdWords;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Watches a range on a stream of its own, and resumes on a new stream if that one fails. */
+final class Watcher {
+    private static final Duration PAUSE_MAX = Duration.ofMillis(300);
+
+    private final Script script;
+    private final Stage stage;
+    private final KeyRange range;
+    private final boolean isSlow;
+    /** 0 before the first response. */
+    private long nextRevision;
+    private long lastRevision = Long.MAX_VALUE;
+    private Runnable done = () -> {};
+    private @Nullable Attempt current;
+
+    Watcher(Script script, KeyRange range) {
+        this.script = script;
+        this.stage = script.stage();
+        this.range = range;
+        isSlow = script.dice().once(5);
+    }
+
+    void begin() {
+        current = null;
+        script.client().open(WatchGrpc.getWatchMethod(), call -> current = new Attempt(call));
+    }
+
+    /** Ends the watcher once it has all events up to the cluster's present revision. */
+    void finish(Runnable then) {
+        done = then;
+        script.client().insist(KVGrpc.getRangeMethod(),
+                EtcdWords.range(new Request.Range(Bytes.utf8("health"))), response -> {
+                    lastRevision = response.getHeader().getRevision();
+                    if (current != null) {
+                        current.requestProgress();
+                    }
+                });
+    }
+
+    /** One stream. */
+    private final class Attempt {
+        private final Call<WatchRequest, WatchResponse> call;
+        private final WatchRecorder recorder;
+        private final long begunNanos = stage.nanos();
+        /** A resumed watcher may be too late from its start. */
+        private boolean hasCaughtUp = nextRevision == 0;
+        private boolean isLeaving;
+
+        Attempt(Call<WatchRequest, WatchResponse> call) {
+            this.call = call;
+            boolean prevKv = script.dice().once(3);
+            recorder = script.recorder().watch(script.client(), range, nextRevision, prevKv);
+            call.listen(this::received, this::ended);
+            call.send(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()
+                    .setKey(EtcdWords.bytes(range.key()))
+                    .setRangeEnd(EtcdWords.bytes(range.end())).setStartRevision(nextRevision)
+                    .setPrevKv(prevKv).setProgressNotify(true)).build());
+        }
+
+        void requestProgress() {
+            call.send(WatchRequest.newBuilder()
+                    .setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+        }
+
+        private void received(WatchResponse response) {
+            if (response.getCanceled()) {
+                canceled(response);
+                return;
+            }
+            record(response);
+            if (nextRevision > lastRevision && !isLeaving) {
+                isLeaving = true;
+                call.send(WatchRequest.newBuilder()
+                        .setCancelRequest(WatchCancelRequest.getDefaultInstance()).build());
+            } else if (isSlow && script.dice().once(10)) {
+                call.pause();
+                script.sleep(PAUSE_MAX).start(call::resume);
+            }
+        }
+
+        private void record(WatchResponse response) {
+            long revision = response.getHeader().getRevision();
+            if (response.getCreated()) {
+                recorder.told(new Created(stage.nanos(), revision));
+                nextRevision = nextRevision == 0 ? revision + 1 : nextRevision;
+            } else if (response.getEventsCount() == 0) {
+                recorder.told(new Progress(stage.nanos(), revision));
+                nextRevision = Math.max(nextRevision, revision + 1);
+                hasCaughtUp = true;
+            } else {
+                List<Event> events = response.getEventsList().stream().map(EtcdWords::event)
+                        .toList();
+                recorder.told(new Events(stage.nanos(), revision, events));
+                nextRevision = events.getLast().revision() + 1;
+            }
+        }
+
+        private void canceled(WatchResponse response) {
+            long compacted = response.getCompactRevision();
+            if (!response.getCreated()) {
+                checkEnd("compact revision " + compacted + " " + response.getCancelReason());
+            }
+            if (compacted != 0) {
+                recorder.told(new Compacted(stage.nanos(), compacted));
+                nextRevision = compacted;
+            }
+            isLeaving = true;
+            call.cancel();
+        }
+
+        private void ended(Status status) {
+            stage.tell("client " + script.client().id() + ": Watch ends before revision "
+                    + nextRevision);
+            checkEnd(status.toString());
+            stage.later(Client.BACKOFF, nextRevision > lastRevision ? done : Watcher.this::begin);
+        }
+
+        private void checkEnd(String why) {
+            if (hasCaughtUp && !isSlow && !isLeaving
+                    && stage.troubleSince(begunNanos) == Stage.Trouble.NONE) {
+                throw stage.broken("a watcher that keeps up is not cancelled",
+                        "it needs revision " + nextRevision + " of " + range + ", and got " + why);
+            }
+        }
+    }
+}

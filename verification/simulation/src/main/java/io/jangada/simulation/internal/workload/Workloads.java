@@ -1,0 +1,181 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation.internal.workload;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.checker.history.Bytes;
+import io.jangada.checker.history.HistoryBuilder;
+import io.jangada.checker.history.KeyRange;
+import io.jangada.checker.history.Request;
+import io.jangada.checker.history.Response;
+import io.jangada.simulation.internal.Dice;
+import io.jangada.simulation.internal.Stage;
+import io.jangada.simulation.internal.client.Client;
+import io.jangada.simulation.internal.client.RandomRequests;
+import io.jangada.simulation.internal.client.Recorder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the applications of one cluster, and knows which of them have not finished. */
+public final class Workloads {
+    private static final String USER = "app";
+    private static final String ROOT = "root";
+    private static final int KEY_COUNT = 6;
+    private static final Duration THINK_MAX = Duration.ofMillis(60);
+
+    private final Stage stage;
+    private final Dice dice;
+    private final Recorder recorder;
+    private final List<Client> clients = new ArrayList<>();
+    private final List<String> unfinished = new ArrayList<>();
+    private boolean hasAuth;
+    private @Nullable Watcher mirror;
+
+    private enum Kind {
+        SMALL_REQUESTS, BATCHES, LISTS, FAN_OUT, LEASE, CONTEST, GUEST, LEARNER, INSPECTION, FORBIDDEN
+    }
+
+    /** The clients record their operations in {@code history}. */
+    public Workloads(Stage stage, HistoryBuilder history) {
+        this.stage = stage;
+        dice = stage.dice();
+        recorder = new Recorder(stage, history);
+    }
+
+    /** Turns authentication on. The cluster must be healthy. */
+    public void enableAuth() {
+        hasAuth = true;
+        start("AUTH", new Administration(script(ROOT)).enableAuth(USER));
+    }
+
+    /** Fills the cluster as a standby, and opens it. The cluster must be healthy and empty. */
+    public void migrate() {
+        start("MIGRATION", new Migration(script(ROOT)).job());
+    }
+
+    /** Raises an alarm for {@code member} and disarms it, or asks for that member as the leader. Either may fail calls. */
+    public void intervene(long member) {
+        Administration operator = new Administration(script(ROOT));
+        start("INTERVENTION",
+                dice.once(2) ? operator.testAlarm(member) : operator.moveLeader(member));
+    }
+
+    /** Watches all keys. The events tell the checker the order of the writes that have no response. */
+    public void beginMirror() {
+        mirror = new Watcher(script(ROOT), KeyRange.all());
+        stage.later(Duration.ZERO, mirror::begin);
+    }
+
+    /** Lets the watcher of all keys catch up and end. */
+    public void finishMirror() {
+        start("MIRROR", requireNonNull(mirror)::finish);
+    }
+
+    /** Starts a client with small requests, and a few random applications. */
+    public void startSome() {
+        start(Kind.SMALL_REQUESTS.name(), job(Kind.SMALL_REQUESTS));
+        for (int left = dice.between(1, 3); left > 0; left--) {
+            Kind kind = dice.oneOf(List.of(Kind.values()));
+            start(kind.name(), job(kind));
+        }
+    }
+
+    /** The names of the applications that still run. */
+    public List<String> unfinished() {
+        return List.copyOf(unfinished);
+    }
+
+    /** Closes the connections of all clients so far. */
+    public void disconnect() {
+        clients.forEach(client -> stage.later(Duration.ZERO, client::close));
+    }
+
+    private void start(String kind, Job job) {
+        String name = kind + " of client " + clients.size();
+        stage.tell(name + " begins");
+        unfinished.add(name);
+        stage.later(Duration.ZERO, () -> job.start(() -> unfinished.remove(name)));
+    }
+
+    private Script script(String user) {
+        clients.add(new Client(stage, clients.size() + 1, user));
+        return new Script(stage, recorder, clients.getLast());
+    }
+
+    private Script application() {
+        Script script = script(USER);
+        if (dice.once(3)) {
+            script.client().becomeImpatient();
+        }
+        return script;
+    }
+
+    private Job job(Kind kind) {
+        return switch (kind) {
+            case SMALL_REQUESTS -> smallRequests(application());
+            case BATCHES -> batches(application());
+            case LISTS -> Lists.of(application());
+            case FAN_OUT -> fanOut(script(USER), script(ROOT));
+            case LEASE -> LeaseHolder.of(script(USER));
+            case CONTEST -> {
+                Contest contest = new Contest("lock" + clients.size());
+                yield contest.enter(application()).copies(2).beside(contest.enter(application()))
+                        .beside(contest.observe(script(USER)));
+            }
+            case GUEST -> new Administration(script(ROOT)).hostGuest();
+            case LEARNER -> new Administration(script(ROOT)).tryLearner();
+            case FORBIDDEN -> forbidden(script(USER));
+            case INSPECTION -> new Administration(script(ROOT)).inspect();
+        };
+    }
+
+    private Job smallRequests(Script script) {
+        var requests = new RandomRequests(dice, script.client().id(), KEY_COUNT,
+                Script.under("key"));
+        Job one = done -> script.send(requests.next(), response -> {
+            requests.learn(response);
+            done.run();
+        });
+        return one.then(script.sleep(THINK_MAX)).times(dice.between(4, 12)).copies(2);
+    }
+
+    /** Uses a key outside the user's permission. */
+    private Job forbidden(Script script) {
+        Request.Put put = script.put("Secret", 0, 0);
+        Request.Op op = dice.oneOf(List.of(put, new Request.Range(put.key()),
+                new Request.DeleteRange(KeyRange.of(put.key()), true)));
+        Request request = dice.once(2) ? op : new Request.Txn(List.of(), List.of(), List.of(op));
+        return done -> script.send(request, response -> {
+            if (hasAuth && response instanceof Response.Done) {
+                throw stage.broken("a user needs a permission", USER + " has sent " + request);
+            }
+            done.run();
+        });
+    }
+
+    /** Sends by the clock. So a batch may arrive while a member still waits for earlier ones that it has lost. */
+    private Job batches(Script script) {
+        Job batch = script.send(() -> script.batch("batch/", 128, 0, 0));
+        Job late = done -> stage.later(Duration.ofMillis(1_500), () -> batch.start(done));
+        return batch.times(2).copies(2).beside(late);
+    }
+
+    /** Several agents watch one key. A job writes a large value to it, and compacts right behind that. */
+    private Job fanOut(Script agents, Script writer) {
+        Job compact = done -> writer.send(writer.put("done", 0, 0), written -> writer
+                .send(() -> new Request.Compact(Math.max(1, written.revision()))).start(done));
+        Job publish = writer.sleep(THINK_MAX)
+                .then(writer.send(() -> writer.put("config", 60_000, 0))).then(compact).times(2);
+        return done -> {
+            List<Watcher> watchers = Stream
+                    .generate(() -> new Watcher(agents, KeyRange.of(Bytes.utf8("config"))))
+                    .limit(dice.between(2, 10)).toList();
+            watchers.forEach(Watcher::begin);
+            publish.then(watchers.stream().<Job>map(watcher -> watcher::finish).reduce(Job::beside)
+                    .orElseThrow()).start(done);
+        };
+    }
+}
