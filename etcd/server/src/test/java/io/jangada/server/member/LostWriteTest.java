@@ -15,6 +15,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ class LostWriteTest {
     }
 
     private void put(LocalMember member) {
-        member.propose(InternalRaftRequest.newBuilder()
+        member.propose(Caller.ANONYMOUS, InternalRaftRequest.newBuilder()
                 .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key"))).build(),
                 new LocalMember.Answer() {
                     @Override

@@ -12,6 +12,7 @@ import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ class NoLeaderTest {
 
     @Test
     void writeFailsAfterTheRequestTimeout() throws Exception {
-        start().propose(
+        start().propose(Caller.ANONYMOUS,
                 InternalRaftRequest.newBuilder().setPut(PutRequest.getDefaultInstance()).build(),
                 new LocalMember.Answer() {
                     @Override

@@ -13,6 +13,7 @@ import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.error.EtcdError;
@@ -77,7 +78,7 @@ class PendingWritesTest {
 
     private void propose(LocalMember member, InternalRaftRequest... requests) {
         for (InternalRaftRequest request : requests) {
-            member.propose(request, new LocalMember.Answer() {
+            member.propose(Caller.ANONYMOUS, request, new LocalMember.Answer() {
                 @Override
                 public void done(MessageLite response, long revision) {
                     answers.add(DONE);

@@ -11,6 +11,7 @@ import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -38,17 +39,18 @@ class WaitingRequestsTest {
 
     @Test
     void writeBeyondTheLimitIsRefusedUntilOthersEnd() {
-        assertLimited(EtcdError.NEVER_PROPOSED, () -> member.propose(PUT, new LocalMember.Answer() {
-            @Override
-            public void done(MessageLite response, long revision) {
-                succeeded();
-            }
+        assertLimited(EtcdError.NEVER_PROPOSED,
+                () -> member.propose(Caller.ANONYMOUS, PUT, new LocalMember.Answer() {
+                    @Override
+                    public void done(MessageLite response, long revision) {
+                        succeeded();
+                    }
 
-            @Override
-            public void failed(EtcdError error) {
-                count(error);
-            }
-        }));
+                    @Override
+                    public void failed(EtcdError error) {
+                        count(error);
+                    }
+                }));
     }
 
     @Test
