@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 class ServerRunTest {
     @ParameterizedTest
-    @ValueSource(longs = {0, 1, 2, 3, 4})
+    @ValueSource(longs = {0, 1, 2, 3, 27_010_200_085L}) // In the last one, two waiters for a lock lose their token.
     void keepsItsPromisesAndRepeatsItself(long offset) {
         Scenario scenario = Scenario.of(ServerRun.ALONE_SEED + offset, EnumSet.allOf(Fault.class),
                 Duration.ofSeconds(30));

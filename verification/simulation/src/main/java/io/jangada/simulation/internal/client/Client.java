@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /**
  * A client that knows all members, like etcd's. It uses one connection until that closes or gets a GOAWAY. It logs in when a member asks for
- * that, and retries only calls that certainly had no effect.
+ * that, and then retries the call. Otherwise it retries only calls that no member has seen.
  */
 public final class Client {
     /** The pause before a retry. */
@@ -83,11 +83,18 @@ public final class Client {
     /** Makes a unary call. */
     public <Q extends Message, R> void call(MethodDescriptor<Q, R> method, Q request,
             Consumer<? super Reply<R>> then) {
+        call(method, request, () -> {}, then);
+    }
+
+    /** The same, and runs {@code beforeAttempt} before the call and before each retry. */
+    public <Q extends Message, R> void call(MethodDescriptor<Q, R> method, Q request,
+            Runnable beforeAttempt, Consumer<? super Reply<R>> then) {
+        beforeAttempt.run();
         connect(connection -> attempt(connection, method, request, reply -> {
             if (reply.status().equals(Connection.UNPROCESSED)) {
-                call(method, request, then);
+                call(method, request, beforeAttempt, then);
             } else if (NEEDS_LOGIN.stream().anyMatch(reply::is)) {
-                logIn(() -> call(method, request, then));
+                logIn(() -> call(method, request, beforeAttempt, then));
             } else {
                 then.accept(reply);
             }

@@ -31,18 +31,22 @@ final class Contest {
     }
 
     Job enter(Script script) {
-        return script.withLease(TTL, lease -> {
-            Bytes key = Bytes.utf8(name.toStringUtf8() + "/" + Long.toHexString(lease));
-            script.recorder().allow(new Request.Put(key, Bytes.EMPTY, lease, false));
-            script.recorder().allow(new Request.DeleteRange(KeyRange.of(key), false));
-            return (script.dice().once(2) ? lock(script, lease) : campaign(script, lease))
-                    .then(script.revoke(lease));
-        });
+        return script.withLease(TTL,
+                lease -> (script.dice().once(2) ? lock(script, lease) : campaign(script, lease))
+                        .then(script.revoke(lease)));
+    }
+
+    /* A waiter whose token ends loses its place, and its retry takes a new one. So each attempt may put and delete the key. */
+    private void allowPlace(Script script, long lease) {
+        Bytes key = Bytes.utf8(name.toStringUtf8() + "/" + Long.toHexString(lease));
+        script.recorder().allow(new Request.Put(key, Bytes.EMPTY, lease, false));
+        script.recorder().allow(new Request.DeleteRange(KeyRange.of(key), false));
     }
 
     private Job lock(Script script, long lease) {
         return done -> script.client().call(LockGrpc.getLockMethod(),
-                LockRequest.newBuilder().setName(name).setLease(lease).build(), reply -> {
+                LockRequest.newBuilder().setName(name).setLease(lease).build(),
+                () -> allowPlace(script, lease), reply -> {
                     if (reply.isOk()) {
                         hold(script)
                                 .then(script
@@ -59,7 +63,8 @@ final class Contest {
     private Job campaign(Script script, long lease) {
         LeaderRequest who = LeaderRequest.newBuilder().setName(name).build();
         return done -> script.client().call(ElectionGrpc.getCampaignMethod(),
-                CampaignRequest.newBuilder().setName(name).setLease(lease).build(), reply -> {
+                CampaignRequest.newBuilder().setName(name).setLease(lease).build(),
+                () -> allowPlace(script, lease), reply -> {
                     if (reply.isOk()) {
                         LeaderKey leader = reply.value().getLeader();
                         script.recorder().allow(new Request.Put(EtcdWords.bytes(leader.getKey()),
