@@ -69,7 +69,7 @@ public final class AccessGuard implements ServerInterceptor {
                 () -> told.orElseGet(() -> ClientAddress.of(call)));
     }
 
-    /** The permits for a member's front door. Each waits at the barrier for its call's timing. Not API: the types are internal. */
+    /** The permits for a member's front door. A call's barrier records its wait in the timeline. Not API: the types are internal. */
     public Permit.Source permits(Function<Timing, Barrier> barriers) {
         return (method, call, headers, timing) -> new CallPermit(this, barriers.apply(timing),
                 method, call.getMethodDescriptor().getType(),

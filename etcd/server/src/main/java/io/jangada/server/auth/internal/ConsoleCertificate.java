@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The common name in the certificate of a browser that shows the console. The member makes the page's calls within the process, where they
  * have no connection with a certificate. So the name travels in a header, and then as an attribute of the call.
- * For the console's own questions, which are no calls, it is in gRPC's context. Any thread.
+ * For the console's own status requests, it is in gRPC's context. Any thread.
  */
 public final class ConsoleCertificate {
     private static final Context.Key<String> NAME = Context.key("console-certificate");
