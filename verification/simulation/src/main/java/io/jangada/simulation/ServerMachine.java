@@ -13,23 +13,22 @@ import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.lifecycle.AssembledMember;
+import io.jangada.server.internal.lifecycle.Tuning;
 import io.jangada.server.internal.scheduler.Load;
 import io.jangada.server.trace.Sampler;
+import io.jangada.simulation.internal.VirtualHome;
 import io.jangada.simulation.internal.VirtualPlatform;
-import io.jangada.simulation.internal.socket.MemorySocket;
+import io.jangada.simulation.internal.socket.ListeningSocket;
 import io.jangada.simulation.internal.socket.NettyLoop;
 import io.jangada.wal.disk.MemoryDisk;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A machine of a {@link ServerRun}: its disk, and the whole server that may run on it. */
 final class ServerMachine {
-    private static final int CLIENT_PORT = 2379;
 
-    private record Running(MemberLoops loops, NettyLoop netty, Network network,
-            AssembledMember member, List<MemorySocket> sockets) {}
+    private record Running(MemberLoops loops, Network network, AssembledMember member,
+            ListeningSocket port) {}
 
     final long id;
     private final Testbed bed;
@@ -55,12 +54,13 @@ final class ServerMachine {
         bed.tell(this + " starts");
         MemberLoops loops = new MemberLoops(bed.time, config.name(), 1);
         Network network = hub.join(id, loops.loop("peers", this::failed));
-        var platform = new VirtualPlatform(config, loops, disk, state, network, sizes,
+        var home = new VirtualHome(DataDirectory.Identity.of(config), disk, state, network,
                 bed.chance.generator());
+        var platform = new VirtualPlatform(config, loops, home, sizes, Tuning.NONE);
         var member = new AssembledMember(config, options, platform, VirtualPlatform.STOPS);
-        process = new Running(loops,
-                new NettyLoop(loops.loop("clients", this::failed), loops.clock()), network, member,
-                new ArrayList<>());
+        var netty = new NettyLoop(loops.loop("clients", this::failed), loops.clock());
+        process = new Running(loops, network, member,
+                new ListeningSocket(netty, socket -> member.clientPorts().accept(socket)));
         bed.check(member.stopped(), ignored -> bed.tell(this + " has stopped"));
         try {
             member.start(Sampler.NONE);
@@ -85,17 +85,14 @@ final class ServerMachine {
         bed.tell(this + " is off");
         running().loops().end();
         running().network().close();
-        running().sockets().forEach(MemorySocket::abandon);
+        port().abandon();
         disk = disk.afterCrash();
         state = state.afterCrash();
         process = null;
     }
 
-    void accept(MemorySocket client, Duration latency) {
-        Running server = running();
-        var socket = new MemorySocket(server.netty(), ServerRun.address(0, CLIENT_PORT));
-        server.sockets().add(socket);
-        client.join(socket, latency, server.member().clientPorts()::accept);
+    ListeningSocket port() {
+        return running().port();
     }
 
     boolean isUp() {

@@ -17,11 +17,9 @@ import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Load;
 import io.jangada.simulation.internal.Dice;
 import io.jangada.simulation.internal.Stage;
-import io.jangada.simulation.internal.socket.MemorySocket;
 import io.jangada.simulation.internal.socket.NettyLoop;
 import io.jangada.simulation.internal.workload.Workloads;
 import io.netty.channel.Channel;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -60,7 +58,6 @@ final class ServerRun implements Stage {
     private final HistoryBuilder history = History.builder(InitialState.EMPTY);
     private final Workloads workloads;
     private final Map<Trouble, Long> troubleEndNanos = new TreeMap<>();
-    private int connectionCount;
     private boolean isDropping;
 
     ServerRun(Scenario scenario, Trace trace) {
@@ -255,19 +252,12 @@ final class ServerRun implements Stage {
         return machines.stream().flatMap(machine -> machine.busyLanes().stream()).toList();
     }
 
-    /** The scheduler tells clients apart by their IP addresses. */
-    static InetSocketAddress address(long host, int port) {
-        return new InetSocketAddress("127.1." + (host >> 8 & 0xff) + "." + (host & 0xff), port);
-    }
-
     @Override
     public Channel dial(long client) {
         ServerMachine machine = chance
                 .oneOf(machines.stream().filter(ServerMachine::isUp).toList());
         tell("client " + client + " connects to " + machine);
-        var socket = new MemorySocket(clientLoop, address(client, ++connectionCount & 0xffff));
-        machine.accept(socket, chance.span(LATENCY_MIN, LATENCY_MAX));
-        return socket;
+        return machine.port().dial(clientLoop, client, chance.span(LATENCY_MIN, LATENCY_MAX));
     }
 
     @Override

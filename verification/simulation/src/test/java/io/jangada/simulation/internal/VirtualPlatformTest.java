@@ -12,6 +12,7 @@ import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.directory.DataDirectory;
 import io.jangada.server.internal.lifecycle.AssembledMember;
+import io.jangada.server.internal.lifecycle.Tuning;
 import io.jangada.server.trace.Sampler;
 import io.jangada.wal.disk.MemoryDisk;
 import io.netty.buffer.ByteBuf;
@@ -156,9 +157,12 @@ class VirtualPlatformTest {
                     .build();
             MemoryBackend state = states.getOrDefault(name, new MemoryBackend()).afterCrash();
             states.put(name, state);
-            var platform = new VirtualPlatform(config, loops, disk(name), state,
-                    hub.join(DataDirectory.Identity.of(config).memberId(), loops.background()),
-                    SIZES, random.split());
+            var platform = new VirtualPlatform(config, loops,
+                    new VirtualHome(DataDirectory.Identity.of(config), disk(name), state,
+                            hub.join(DataDirectory.Identity.of(config).memberId(),
+                                    loops.background()),
+                            random.split()),
+                    SIZES, Tuning.NONE);
             var member = new AssembledMember(config, ServerOptions.DEFAULT, platform,
                     VirtualPlatform.STOPS);
             member.start(Sampler.NONE);

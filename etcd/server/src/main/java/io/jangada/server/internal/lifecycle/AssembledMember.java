@@ -2,6 +2,7 @@
 package io.jangada.server.internal.lifecycle;
 
 import io.jangada.network.tcp.TcpOptions;
+import io.jangada.raftnode.RaftHost;
 import io.jangada.server.StartException;
 import io.jangada.server.auth.JwtTokens;
 import io.jangada.server.auth.SimpleTokens;
@@ -42,8 +43,9 @@ public final class AssembledMember {
     private final Ending ending;
     private final SharedParts shared;
     private final LeaseKeeper leases;
-    /** The starting thread writes it once; any thread reads it. */
+    /* The starting thread writes these two once; any thread reads them. */
     private volatile @Nullable ClientPorts clientPorts;
+    private volatile @Nullable RaftHost host;
 
     /** Makes the member's threads. Call {@link #start} next, once. */
     public AssembledMember(ServerConfig config, ServerOptions options, Platform platform,
@@ -78,6 +80,7 @@ public final class AssembledMember {
         TcpOptions peerOptions = shared.tls().peers();
         Tokens tokens = tokens(); // Before entries are applied, since some of them store tokens.
         OpenData data = new OpenData(shared, peerOptions);
+        host = data.host();
         StartedGroup group = StartedGroup.start(shared, data, leases);
         ClientServices.Parts parts = new ServiceWiring(shared, ports, group).wire(tokens, sampler);
         new Serving(shared, ports, group, parts).start();
@@ -124,6 +127,11 @@ public final class AssembledMember {
     /** The client ports, once {@link #start} has returned. */
     public ClientPorts clientPorts() {
         return Objects.requireNonNull(clientPorts);
+    }
+
+    /** The host of the member's group, once {@link #start} has returned. */
+    public RaftHost host() {
+        return Objects.requireNonNull(host);
     }
 
     /** The member that is served; empty before its group has started. */

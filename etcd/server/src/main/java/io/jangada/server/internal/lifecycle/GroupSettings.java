@@ -31,7 +31,7 @@ final class GroupSettings {
      * @param peerUrls the URLs of the members, by their IDs
      * @throws StartException if one of the URLs is malformed
      */
-    static GroupConfig of(ServerConfig config, Map<Long, List<String>> peerUrls,
+    static GroupConfig.Builder of(ServerConfig config, Map<Long, List<String>> peerUrls,
             Quarantine.Step rebuild) throws StartException {
         GroupStart start = rebuild == Quarantine.Step.NONE
                 && config.initialClusterState() == InitialClusterState.NEW
@@ -45,7 +45,7 @@ final class GroupSettings {
                 .limits(GroupLimits.DEFAULT.withProposalBytesMax(
                         Math.clamp((long) config.maxRequestBytes() + HEADER_BYTES_MAX,
                                 GroupLimits.DEFAULT.proposalBytesMax(), Integer.MAX_VALUE)))
-                .proposalTimeout(config.requestTimeout()).preVote(config.preVote()).build();
+                .proposalTimeout(config.requestTimeout()).preVote(config.preVote());
     }
 
     static List<Member> members(Map<Long, List<String>> peerUrls) throws StartException {

@@ -32,6 +32,7 @@ import java.util.Set;
 final class OpenData {
     private final SharedParts shared;
     private final ServerConfig config;
+    private final Tuning tuning;
     private final MemberHome home;
     private final DataDirectory.Identity identity;
     private final RebuildSteps rebuild;
@@ -46,6 +47,7 @@ final class OpenData {
     OpenData(SharedParts shared, TcpOptions peerOptions) throws StartException, IOException {
         this.shared = shared;
         config = shared.config();
+        tuning = shared.platform().tuning();
         home = shared.teardown().ownData(shared.platform().openHome(peerOptions));
         shared.teardown().endWith(home::awaitReleased);
         rebuild = home.resume();
@@ -91,15 +93,17 @@ final class OpenData {
                         config.dataDir().resolve("member"))
                 .walDirectory(config.walDir()).loops(shared.threads())
                 .metrics(shared.metrics().raft()).logDiskBytesMax(shared.options().walBytesMax())
-                .tracing(true).version(Applier.VERSION);
-        return shared.teardown().ownHost(repair.open(home.equip(builder, shared.member())));
+                .tracing(true).version(tuning.stateVersion());
+        return shared.teardown()
+                .ownHost(repair.open(tuning.host(home.equip(builder, shared.member()))));
     }
 
     /** Starts the Raft group, which applies the log to {@code machine}. */
     RaftNode<ApplyResult> startGroup(TimedMachine<ApplyResult> machine)
             throws StartException, IOException {
         RaftNode<ApplyResult> node = host
-                .start(GroupSettings.of(config, peerUrls, rebuild.step()), machine);
+                .start(tuning.group(GroupSettings.of(config, peerUrls, rebuild.step())).build(),
+                        tuning.machine(machine));
         GroupInternals.of(node).makeRemovalsFinal(); // ClusterChanges adds no removed ID.
         room.attach(node);
         return node;

@@ -27,6 +27,9 @@ public interface Platform {
     /** The memory and the processors that the member plans with. */
     Sizes sizes();
 
+    /** The settings that no flag reaches. */
+    Tuning tuning();
+
     /** Throws if the member's flags do not suit its data directory. Changes nothing. */
     void check() throws ConfigException, StartException, IOException;
 

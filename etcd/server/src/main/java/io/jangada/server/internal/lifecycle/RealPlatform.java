@@ -55,6 +55,11 @@ public final class RealPlatform implements Platform {
     }
 
     @Override
+    public Tuning tuning() {
+        return Tuning.NONE;
+    }
+
+    @Override
     public void check() throws ConfigException, StartException, IOException {
         RocksBackend.checkPath(config.dataDir());
         if (!DataDirectory.hasMember(config.dataDir()) && !EtcdImport.isDue(config)) {

@@ -88,7 +88,8 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
         updateAddresses();
         ports.registry().openBound(services.services());
         ports.console().serve(services.access(), parts.peers());
-        new Publisher(group.member(), EntryMemory.ofHeap(shared.platform().sizes()),
+        long entryBytes = EntryMemory.ofHeap(shared.platform().sizes());
+        new Publisher(group.member(), shared.platform().tuning().publishedEntryBytes(entryBytes),
                 this::published).start();
     }
 

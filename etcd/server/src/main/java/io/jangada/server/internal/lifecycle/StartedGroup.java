@@ -42,7 +42,8 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
                         data::mayStartOver));
         LocalMember member = startMember(shared, data, effects);
         StartedGroup group = new StartedGroup(data, member, hub, leases, corruption,
-                ClusterVersion.of(member, Applier.VERSION, data.host()::version));
+                ClusterVersion.of(member, shared.platform().tuning().stateVersion(),
+                        data.host()::version));
         group.observe(shared);
         group.startDuties(threads, effects);
         return group;
@@ -52,7 +53,8 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
             AppliedEffects effects) throws StartException, IOException {
         ServerThreads threads = shared.threads();
         DataDirectory.Identity identity = data.identity();
-        Applier applier = new Applier(data.store(), identity.members(), effects, shared.auth());
+        Applier applier = new Applier(data.store(), identity.members(), effects, shared.auth(),
+                shared.platform().tuning().stateVersion());
         RaftNode<ApplyResult> node = data.startGroup(new TimedMachine<>(applier, threads.clock(),
                 shared.config().warningApplyDuration(),
                 new StartingTimes<>(shared.metrics().machine(), shared.ending().ready())));
