@@ -11,6 +11,7 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.door.CallPermit;
 import io.jangada.server.internal.door.FrontDoor;
 import io.jangada.server.internal.door.MemberState;
 import io.jangada.server.internal.door.OpenStreams;
@@ -24,11 +25,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the permission for every call. Before a service sees a request, the rule of its method decides, based on the decoded message.
- * Methods without a rule are refused. If users or roles have changed since, an answer with data is checked again before it is sent. Open
- * streams are checked whenever users or roles change. Thread-safe.
+ * Decides who a caller is, and whether that caller has a permission. The front door asks it about each request. Services ask again if they
+ * answer later. Thread-safe.
  */
 public final class AccessGuard implements ServerInterceptor {
     private final AuthStore auth;
@@ -36,10 +37,9 @@ public final class AccessGuard implements ServerInterceptor {
     private final Tokens tokens;
     private final Barrier barrier;
     private final Function<ServerCall<?, ?>, Optional<String>> commonName;
-    /** Only for the calls that pass this guard as an interceptor. A member's own door asks for {@link #permits}. */
-    private final FrontDoor intercepting = new FrontDoor(MemberState.SERVING,
-            (method, call, headers, timing) -> ambientPermit(method, call, headers),
-            Timing.Source.NONE, new OpenStreams());
+    /** Only for the calls that pass this guard as an interceptor. Guarded by this object's lock. */
+    @Deprecated
+    private @Nullable FrontDoor intercepting;
 
     /**
      * A guard for the data in {@code store}.
@@ -56,24 +56,34 @@ public final class AccessGuard implements ServerInterceptor {
         this.commonName = commonName;
     }
 
+    /**
+     * Checks the permission for each request of the call. Refuses unknown methods.
+     *
+     * @deprecated a member checks permissions at its front door; this serves programs that wire the services themselves
+     */
+    @Deprecated
     @Override
     public <A, B> ServerCall.Listener<A> interceptCall(ServerCall<A, B> call, Metadata headers,
             ServerCallHandler<A, B> next) {
-        return intercepting.intercept(call, headers, next);
+        return door().intercept(call, headers, next);
     }
 
-    private Permit ambientPermit(ApiMethod method, ServerCall<?, ?> call, Metadata headers) {
+    @Deprecated
+    private synchronized FrontDoor door() {
+        if (intercepting == null) {
+            intercepting = new FrontDoor(MemberState.SERVING, this::ambientPermit,
+                    Timing.Source.NONE, new OpenStreams());
+        }
+        return intercepting;
+    }
+
+    @Deprecated
+    private Permit ambientPermit(ApiMethod method, ServerCall<?, ?> call, Metadata headers,
+            Timing unused) {
         Optional<String> told = ClientAddress.fromHeader();
         return new CallPermit(this, barrier, method, call.getMethodDescriptor().getType(),
                 Credential.of(headers, commonName.apply(call)),
-                () -> told.orElseGet(() -> ClientAddress.of(call)));
-    }
-
-    /** The permits for a member's front door. A call's barrier records its wait in the timeline. Not API: the types are internal. */
-    public Permit.Source permits(Function<Timing, Barrier> barriers) {
-        return (method, call, headers, timing) -> new CallPermit(this, barriers.apply(timing),
-                method, call.getMethodDescriptor().getType(),
-                Credential.of(headers, commonName.apply(call)), () -> ClientAddress.of(call));
+                () -> told.orElseGet(() -> CallPermit.address(call)));
     }
 
     /**
@@ -88,9 +98,14 @@ public final class AccessGuard implements ServerInterceptor {
         return RequestContext.ambient().permit().refusalInStream();
     }
 
-    /** Ends the intercepted streams whose caller has lost the permission. Call it after users or roles have changed; any thread. */
+    /**
+     * Ends the intercepted streams whose caller has lost the permission. Call it after users or roles have changed; any thread.
+     *
+     * @deprecated a member checks permissions at its front door; this serves programs that wire the services themselves
+     */
+    @Deprecated
     public void lookAgain() {
-        intercepting.streams().endUnpermitted();
+        door().streams().endUnpermitted();
     }
 
     /**
@@ -144,30 +159,13 @@ public final class AccessGuard implements ServerInterceptor {
         return RequestContext.ambient().permit()::refusalOfWait;
     }
 
-    Optional<EtcdError> refusal(Credential credential, Caller caller, Need need) {
-        AuthState state = auth.state();
-        return state.enabled() && resolve(credential, state) instanceof Tokens.Unknown
-                ? Optional.of(EtcdError.INVALID_AUTH_TOKEN)
-                : refusal(state, caller.at(state.revision()), need);
-    }
-
-    /**
-     * Identifies {@code caller} again if users or roles have changed. A certificate and a valid simple token get the revision of
-     * {@code state}. A JWT and a token that has ended keep their old revision, which permits no read of keys.
-     */
-    Caller renewed(Credential credential, Caller caller, AuthState state) {
-        boolean isOld = caller.authRevision() != 0 && caller.authRevision() != state.revision();
-        return isOld && resolve(credential, state) instanceof Tokens.Known(Caller known)
-                ? known
-                : caller;
-    }
-
     /** The current users and roles: a new object after each change. Any thread. */
     public AuthState state() {
         return auth.state();
     }
 
-    Optional<EtcdError> refusal(AuthState state, Caller caller, Need need) {
+    /** The error if {@code state} does not give {@code caller} the permissions in {@code need}. Any thread. */
+    public Optional<EtcdError> refusal(AuthState state, Caller caller, Need need) {
         // The keys are read only on demand: the role root needs none.
         return Decision.refusal(state, caller, need,
                 id -> () -> decidingKeys(id, state, caller).iterator());
@@ -189,7 +187,8 @@ public final class AccessGuard implements ServerInterceptor {
         return keys;
     }
 
-    Tokens.Named resolve(Credential credential, AuthState state) {
+    /** The caller that {@code credential} names in {@code state}; without a credential, {@link Caller#ANONYMOUS}. Any thread. */
+    public Tokens.Named resolve(Credential credential, AuthState state) {
         return switch (credential) {
             case Credential.None ignored -> new Tokens.Known(Caller.ANONYMOUS);
             case Credential.Token(String text) -> tokens.resolve(text, state.revision());

@@ -38,7 +38,8 @@ public record Caller(String user, long authRevision) {
         return RequestHeader.newBuilder().setUsername(user).setAuthRevision(authRevision).build();
     }
 
-    Caller at(long revision) {
+    /** The same user at another revision of users and roles. {@link #ANONYMOUS} and {@link #MEMBER} stay as they are. */
+    public Caller at(long revision) {
         return authRevision <= 0 ? this : new Caller(user, revision);
     }
 }

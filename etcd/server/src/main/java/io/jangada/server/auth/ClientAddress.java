@@ -8,13 +8,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.jangada.server.internal.door.CallPermit;
 import io.jangada.server.internal.door.RequestContext;
-import java.net.Inet6Address;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +21,6 @@ public final class ClientAddress {
     private static final Context.Key<String> TOLD = Context.key("client-address-told");
     private static final Metadata.Key<String> HEADER = Metadata.Key.of("jangada-client-address",
             Metadata.ASCII_STRING_MARSHALLER);
-    private static final int NETWORK_BYTES = 8;
 
     private ClientAddress() {}
 
@@ -41,12 +36,9 @@ public final class ClientAddress {
     }
 
     /** The address that the interceptor {@link #told} has found for the call of this thread. */
+    @Deprecated
     static Optional<String> fromHeader() {
         return Optional.ofNullable(TOLD.get());
-    }
-
-    static String of(ServerCall<?, ?> call) {
-        return text(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
     /**
@@ -58,7 +50,7 @@ public final class ClientAddress {
     @Deprecated
     public static void tell(Metadata headers, @Nullable SocketAddress of) {
         headers.discardAll(HEADER); // The client may have sent this header itself.
-        headers.put(HEADER, text(of));
+        headers.put(HEADER, CallPermit.address(of));
     }
 
     /**
@@ -78,16 +70,5 @@ public final class ClientAddress {
                         next);
             }
         };
-    }
-
-    /** Empty if the client has no network address, but for example a Unix socket. */
-    static String text(@Nullable SocketAddress client) {
-        if (!(client instanceof InetSocketAddress at) || at.isUnresolved()) {
-            return "";
-        }
-        InetAddress address = at.getAddress();
-        return address instanceof Inet6Address
-                ? HexFormat.of().formatHex(Arrays.copyOf(address.getAddress(), NETWORK_BYTES))
-                : address.getHostAddress();
     }
 }

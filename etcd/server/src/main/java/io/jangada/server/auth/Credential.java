@@ -2,6 +2,7 @@
 package io.jangada.server.auth;
 
 import io.grpc.Metadata;
+import io.jangada.server.internal.door.CallPermit;
 import io.jangada.server.internal.door.RequestContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,21 @@
 package io.jangada.server.auth;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import java.util.List;
 
 /** The permissions that a request needs. Immutable. */
 public sealed interface Need {
+    /** The permissions for the keys, leases or names in {@code request}. A request of a type that has no such rule needs the role root. */
+    static Need of(MessageLite request) {
+        return RequestNeeds.of(request);
+    }
+
+    /** The permissions for the keys that {@code response} reveals, beyond those that its request names. */
+    static Need toSee(MessageLite response) {
+        return RequestNeeds.told(response);
+    }
+
 
     /** No user is needed. */
     record Nothing() implements Need {}

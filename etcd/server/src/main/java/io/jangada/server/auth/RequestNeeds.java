@@ -71,16 +71,6 @@ final class RequestNeeds {
         };
     }
 
-    /**
-     * Whether only the current state may deny {@code need}: the request writes, or depends on the keys of a lease. It needs the leader
-     * anyway, while a read may be meant for a member without one.
-     */
-    static boolean isLinearizable(Need need) {
-        return need instanceof Need.Keys(List<KeyAccess> all) && all.stream()
-                .anyMatch(one -> one instanceof KeyAccess.OfLease
-                        || (one instanceof KeyAccess.Range range && range.mode() == Mode.WRITE));
-    }
-
     private static Need keys(List<KeyAccess> all) {
         return new Need.Keys(all);
     }

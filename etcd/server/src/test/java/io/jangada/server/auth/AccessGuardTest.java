@@ -51,9 +51,9 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.grpc.ApiVersionGuard;
+import io.jangada.server.internal.door.CallPermit;
 import io.jangada.server.internal.door.EventQueue;
 import io.jangada.server.internal.door.Permit;
-import io.jangada.server.internal.door.Timing;
 import io.jangada.server.internal.methods.MethodTable;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.watch.WatchService;
@@ -282,9 +282,8 @@ final class AccessGuardTest {
     void callerFollowsTheRevisionWhileItsTokenIsValid() throws Exception {
         Caller first = new Caller("u", fixture.auth.state().revision());
         var put = KVGrpc.getPutMethod();
-        Permit permit = fixture.guard.permits(timing -> fixture).of(MethodTable.of(put),
-                new FakeCall<>(put),
-                asUser(), Timing.NONE);
+        Permit permit = new CallPermit(fixture.guard, fixture, MethodTable.of(put), put.getType(),
+                Credential.of(asUser(), Optional.empty()), () -> "");
         permit.check(WRITE, new EventQueue(failure -> {}), () -> {}, refusal -> {});
         Supplier<Caller> caller = permit::renewedCaller;
         fixture.apply(newPassword("o"));

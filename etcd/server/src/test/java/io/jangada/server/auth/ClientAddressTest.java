@@ -10,6 +10,7 @@ import io.grpc.inprocess.AnonymousInProcessSocketAddress;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
+import io.jangada.server.internal.door.CallPermit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ class ClientAddressTest {
                 .isNotEqualTo(text("192.0.2.2", 1));
         assertThat(text("2001:db8::1", 1)).isEqualTo(text("2001:db8::2:1", 1))
                 .isNotEqualTo(text("2001:db8:0:1::1", 1));
-        assertThat(ClientAddress.text(new AnonymousInProcessSocketAddress())).isEmpty();
+        assertThat(CallPermit.address(new AnonymousInProcessSocketAddress())).isEmpty();
     }
 
     @Test
@@ -45,6 +46,6 @@ class ClientAddressTest {
     }
 
     private static String text(String address, int port) throws Exception {
-        return ClientAddress.text(new InetSocketAddress(InetAddress.getByName(address), port));
+        return CallPermit.address(new InetSocketAddress(InetAddress.getByName(address), port));
     }
 }

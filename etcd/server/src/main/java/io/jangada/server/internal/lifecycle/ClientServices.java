@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.jangada.mvcc.WatchHub;
@@ -29,10 +30,10 @@ import io.jangada.server.grpc.LongRanges;
 import io.jangada.server.grpc.MaintenanceService;
 import io.jangada.server.grpc.Quota;
 import io.jangada.server.grpc.TraceService;
+import io.jangada.server.internal.door.CallPermit;
 import io.jangada.server.internal.door.FrontDoor;
 import io.jangada.server.internal.door.OpenStreams;
 import io.jangada.server.internal.door.Permit;
-import io.jangada.server.internal.door.RequestContext;
 import io.jangada.server.internal.door.RequestTimer;
 import io.jangada.server.internal.door.Restrictions;
 import io.jangada.server.internal.health.ReportService;
@@ -47,6 +48,7 @@ import io.jangada.server.watch.WatchService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The services that clients can call on a member, behind its front door. The starting thread creates them. */
@@ -94,11 +96,8 @@ final class ClientServices implements AutoCloseable {
                 parts.leader());
         ranges = new LongRanges();
         space = SpaceService.start(member, platform.newRandom());
-        access = new AccessGuard(auth, member.store(), parts.tokens(),
-                member::readIndex,
-                config.tls().users() == TlsConfig.CertificateUse.USER
-                        ? call -> CertificateUser.of(call).or(() -> ConsoleCertificate.of(call))
-                        : call -> Optional.empty());
+        access = new AccessGuard(auth, member.store(), parts.tokens(), member::readIndex,
+                commonName(config));
         KvService kv = new KvService(member, quota, ranges, access, threads.clientLoops());
         EventLoop watches = new RequestLoop(threads.watchLoop());
         watch = new WatchService(member, hub, watches, access);
@@ -132,9 +131,14 @@ final class ClientServices implements AutoCloseable {
         OpenStreams streams = parts.restrictions().streams();
         streams.monitorLeader(member.loop(), state::hasLeader,
                 Duration.ofMillis(member.config().electionTimeoutMillis()));
-        Permit.Source permits = access.permits(timing -> (caughtUp, failed) -> member
-                .readIndexFor(RequestContext.timedBy(timing), caughtUp, failed));
+        Permit.Source permits = CallPermit.source(access, member, commonName(member.config()));
         return new FrontDoor(state, permits, timer, streams);
+    }
+
+    private static Function<ServerCall<?, ?>, Optional<String>> commonName(ServerConfig config) {
+        return config.tls().users() == TlsConfig.CertificateUse.USER
+                ? call -> CertificateUser.of(call).or(() -> ConsoleCertificate.of(call))
+                : call -> Optional.empty();
     }
 
     List<ServerServiceDefinition> services() {

@@ -1,21 +1,43 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.auth;
+package io.jangada.server.internal.door;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.Grpc;
 import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AuthState;
+import io.jangada.server.auth.Barrier;
+import io.jangada.server.auth.Caller;
+import io.jangada.server.auth.Credential;
+import io.jangada.server.auth.Need;
+import io.jangada.server.auth.Need.KeyAccess;
+import io.jangada.server.auth.Need.Mode;
+import io.jangada.server.auth.Tokens;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.door.EventQueue;
-import io.jangada.server.internal.door.Permit;
 import io.jangada.server.internal.methods.ApiMethod;
 import io.jangada.server.internal.methods.ApiMethod.Checked;
+import io.jangada.server.member.LocalMember;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The permit of one call: its credential, and the last decision about it. Thread-safe: one lock. */
-final class CallPermit implements Permit {
+public final class CallPermit implements Permit {
+    private static final Need NOTHING = new Need.Nothing();
+    private static final Need ANY_USER = new Need.AnyUser();
+    private static final Need ROOT = new Need.Root();
+    private static final int IPV6_NETWORK_BYTES = 8;
+
     private final AccessGuard guard;
     private final Barrier barrier;
     private final ApiMethod method;
@@ -25,13 +47,12 @@ final class CallPermit implements Permit {
     /** Written with the lock; read by any thread. */
     private volatile Caller caller = Caller.ANONYMOUS;
     /* The needs of the last permitted request, and the state by which it was permitted. */
-    private Need need = RequestNeeds.NOTHING;
+    private Need need = NOTHING;
     private @Nullable AuthState decidedBy;
     private @Nullable EtcdError refusalInStream;
 
-    CallPermit(AccessGuard guard, Barrier barrier, ApiMethod method, MethodType type,
-            Credential credential,
-            Supplier<String> address) {
+    public CallPermit(AccessGuard guard, Barrier barrier, ApiMethod method, MethodType type,
+            Credential credential, Supplier<String> address) {
         this.guard = guard;
         this.method = method;
         this.barrier = barrier;
@@ -40,7 +61,21 @@ final class CallPermit implements Permit {
         this.address = address;
     }
 
-    Credential credential() {
+    /**
+     * The permits for the front door of {@code member}. A call that waits for the member to catch up records that in its timeline.
+     *
+     * @param commonName the common name of the client certificate, if it may identify a call's user
+     */
+    public static Permit.Source source(AccessGuard guard, LocalMember member,
+            Function<ServerCall<?, ?>, Optional<String>> commonName) {
+        return (method, call, headers, timing) -> new CallPermit(guard,
+                (caughtUp, failed) -> member
+                        .readIndexFor(RequestContext.timedBy(timing), caughtUp, failed),
+                method, call.getMethodDescriptor().getType(),
+                Credential.of(headers, commonName.apply(call)), () -> address(call));
+    }
+
+    public Credential credential() {
         return credential;
     }
 
@@ -51,7 +86,7 @@ final class CallPermit implements Permit {
 
     @Override
     public Caller renewedCaller() {
-        return guard.renewed(credential, caller, guard.state());
+        return renewed(guard.state());
     }
 
     @Override
@@ -67,6 +102,22 @@ final class CallPermit implements Permit {
     @Override
     public String address() {
         return address.get();
+    }
+
+    /** The address by which the password guesses of {@code call} are counted. */
+    public static String address(ServerCall<?, ?> call) {
+        return address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    }
+
+    /** For IPv6 it is the network, since one client may use all of its addresses. Empty without a network address, as on a Unix socket. */
+    public static String address(@Nullable SocketAddress client) {
+        if (!(client instanceof InetSocketAddress at) || at.isUnresolved()) {
+            return "";
+        }
+        InetAddress host = at.getAddress();
+        return host instanceof Inet6Address
+                ? HexFormat.of().formatHex(host.getAddress(), 0, IPV6_NETWORK_BYTES)
+                : host.getHostAddress();
     }
 
     @Override
@@ -92,19 +143,23 @@ final class CallPermit implements Permit {
             return Optional.empty();
         }
         Optional<EtcdError> refusal = refusalAfterChange();
-        Need told = RequestNeeds.told((MessageLite) response);
+        Need told = Need.toSee((MessageLite) response);
         if (refusal.isPresent() || told instanceof Need.Nothing) {
             return refusal;
         }
         AuthState state = guard.state();
-        return guard.refusal(state, guard.renewed(credential, caller, state), told);
+        return guard.refusal(state, renewed(state), told);
     }
 
     @Override
     public synchronized Optional<EtcdError> refusalOfWait() {
-        return method.checked() == Checked.WAITING
-                ? guard.refusal(credential, caller, need)
-                : Optional.empty();
+        if (method.checked() != Checked.WAITING) {
+            return Optional.empty();
+        }
+        AuthState state = guard.state();
+        return state.enabled() && guard.resolve(credential, state) instanceof Tokens.Unknown
+                ? Optional.of(EtcdError.INVALID_AUTH_TOKEN)
+                : guard.refusal(state, caller.at(state.revision()), need);
     }
 
     /* A stream continues as long as its caller has the permission, at any revision. A unary answer also needs a credential that is
@@ -120,7 +175,7 @@ final class CallPermit implements Permit {
             case WAITING -> refusalOfWait();
             case RESPONSES -> guard.refusal(state,
                     type == MethodType.UNARY
-                            ? guard.renewed(credential, caller, state)
+                            ? renewed(state)
                             : caller.at(state.revision()),
                     need);
         };
@@ -128,6 +183,28 @@ final class CallPermit implements Permit {
             decidedBy = state;
         }
         return refusal;
+    }
+
+    /**
+     * Identifies the caller again if users or roles have changed. A certificate and a valid simple token get the revision of
+     * {@code state}. A JWT and a token that has ended keep their old revision, which permits no read of keys.
+     */
+    private Caller renewed(AuthState state) {
+        Caller last = caller;
+        boolean isOld = last.authRevision() != 0 && last.authRevision() != state.revision();
+        return isOld && guard.resolve(credential, state) instanceof Tokens.Known(Caller known)
+                ? known
+                : last;
+    }
+
+    /**
+     * Whether only the current state may deny {@code need}: the request writes, or depends on the keys of a lease. It needs the leader
+     * anyway, while a read may be meant for a member without one.
+     */
+    private static boolean isLinearizable(Need need) {
+        return need instanceof Need.Keys(List<KeyAccess> all) && all.stream()
+                .anyMatch(one -> one instanceof KeyAccess.OfLease
+                        || (one instanceof KeyAccess.Range range && range.mode() == Mode.WRITE));
     }
 
     private synchronized void permitted(Caller known, Need needed, AuthState state) {
@@ -162,7 +239,7 @@ final class CallPermit implements Permit {
             // A call that is checked again keeps its need, since authentication may be on by then.
             Need needed = state.enabled() || method.checked() != Checked.ONCE
                     ? need()
-                    : RequestNeeds.NOTHING;
+                    : NOTHING;
             if (!state.enabled() || needed instanceof Need.Nothing) {
                 permitted(Caller.ANONYMOUS, needed, state);
                 pass.run();
@@ -177,10 +254,10 @@ final class CallPermit implements Permit {
 
         private Need need() {
             return switch (method.permission()) {
-                case ANYONE -> RequestNeeds.NOTHING;
-                case ANY_USER -> RequestNeeds.ANY_USER;
-                case BY_REQUEST -> RequestNeeds.of(request);
-                case ROOT -> RequestNeeds.ROOT;
+                case ANYONE -> NOTHING;
+                case ANY_USER -> ANY_USER;
+                case BY_REQUEST -> Need.of(request);
+                case ROOT -> ROOT;
                 case NOBODY ->
                     throw new IllegalStateException("a call of " + method.name() + " has begun");
             };
@@ -192,7 +269,7 @@ final class CallPermit implements Permit {
                 permitted(known, needed, state);
                 pass.run();
             } else if (refusal == EtcdError.PERMISSION_DENIED
-                    && RequestNeeds.isLinearizable(needed)) {
+                    && isLinearizable(needed)) {
                 refuseUnlessBehind(refusal);
             } else {
                 refuse(refusal);
