@@ -15,7 +15,7 @@ own_files() {
     tlc) echo docs/spec verification/archtest/src/test/java/io/jangada/archtest/RecoverySpecTest.java ;;
     program) echo etcd/{cli,remote} docs/server/{installing,running,monitoring,slow-requests,backups,disasters,moving,security,troubleshooting}.md ;;
     moves)
-      echo verification/{proof,harness} etcd/remote "$cli/internal/migrate" "$server/internal/standby" "$server/apply/StandbyApplier.java" \
+      echo verification/{proof,harness} etcd/remote "$cli/internal/migrate" "$server/internal/services/StandbyService.java" "$server/apply/StandbyApplier.java" \
         etcd/cli/src/test/java/io/jangada/remote "$cli_tests/EarlierMoveIT.java"
       ;;
     backups) echo etcd/{cli,remote,bbolt} "$server/backup" docs/server/backups.md ;;

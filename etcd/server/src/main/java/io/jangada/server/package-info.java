@@ -1,6 +1,8 @@
 /**
  * A member of an etcd cluster in your process. {@link io.jangada.server.EtcdServer} starts and stops it. The other classes check, save and
  * restore a member that does not run.
+ *
+ * <p>Layer: life cycle.
  */
 @NullMarked
 package io.jangada.server;

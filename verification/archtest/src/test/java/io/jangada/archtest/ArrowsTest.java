@@ -19,11 +19,11 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.Session;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
-import io.jangada.server.auth.Caller;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -41,8 +41,8 @@ class ArrowsTest {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern NAME = Pattern.compile("`([a-z0-9.]+)`");
     private static final Pattern IMPORT = Pattern
-            .compile("(?m)^import (?:static )?([a-z0-9.]+)\\.([A-Z]\\w*)");
-    private static final String DOOR = "io.jangada.server.internal.door";
+            .compile("(?m)^import (?:static )?(([a-z0-9.]+)\\.[A-Z]\\w*)");
+    private static final Pattern LAYER = Pattern.compile("^\\| \\*\\*([a-z ]+)\\*\\*");
 
     /** A module's package, and the packages of ours that it may know, separated by blanks. */
     @ParameterizedTest
@@ -86,15 +86,17 @@ class ArrowsTest {
                 .check(House.CLASSES);
     }
 
-    /** A module's first package wires the other ones, which use its values and exceptions. The tests below limit that. */
+    /**
+     * A module's first package wires the other ones, which use its values and exceptions. The tests below limit that. They also put all
+     * packages of the server in one order, which only deprecated adapters may break.
+     */
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.jangada.(**)").should().beFreeOfCycles()
                 .ignoreDependency(resideInAPackage("io.jangada.raftnode"),
                         resideInAPackage("io.jangada.raftnode.*.."))
                 .ignoreDependency(resideInAPackage("io.jangada.server.."),
-                        belongToAnyOf(StartException.class))
-                .ignoreDependency(resideInAPackage(DOOR), belongToAnyOf(Caller.class))
+                        resideInAPackage("io.jangada.server.."))
                 .check(House.CLASSES);
     }
 
@@ -109,40 +111,59 @@ class ArrowsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raftnode", "server"})
-    void packagesUseOnlyThoseAboveThemInTheTable(String module) throws IOException {
+    void packagesUseOnlyThoseBelowThemInTheTable(String module) throws IOException {
         List<String> table = table(module);
 
         assertThat(House.CLASSES.stream().filter(type -> table.contains(type.getPackageName()))
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(use -> row(table, use.getTargetClass()) > row(table, use.getOriginClass()))
-                .filter(use -> !isCallerAtTheDoor(use.getOriginClass().getPackageName(),
-                        use.getTargetClass().getName()))
+                .filter(use -> !isOfServerAdapter(use))
                 .map(Dependency::getDescription))
-                .as("uses of a package that docs/reference/code.md lists further down").isEmpty();
+                .as("uses of a package that docs/reference/code.md lists further up").isEmpty();
     }
 
     /** The compiler copies constants, so only the sources show an import that is needed for nothing else. */
     @ParameterizedTest
     @CsvSource({"library, raftnode", "etcd, server"})
-    void packagesImportOnlyThoseAboveThemInTheTable(String folder, String module)
+    void packagesImportOnlyThoseBelowThemInTheTable(String folder, String module)
             throws IOException {
         List<String> table = table(module);
         Path sources = ROOT.resolve(folder).resolve(module).resolve("src/main/java");
         for (String name : table) {
-            List<String> below = table.subList(table.indexOf(name) + 1, table.size());
+            List<String> above = table.subList(table.indexOf(name) + 1, table.size());
             try (DirectoryStream<Path> files = Files
                     .newDirectoryStream(sources.resolve(name.replace('.', '/')), "*.java")) {
                 for (Path file : files) {
                     assertThat(IMPORT.matcher(Files.readString(file)).results()
-                            .filter(found -> !isCallerAtTheDoor(name,
-                                    found.group(1) + "." + found.group(2)))
-                            .map(found -> found.group(1)).filter(below::contains))
-                            .as("imports of %s that docs/reference/code.md lists further down",
+                            .filter(found -> above.contains(found.group(2)))
+                            .map(found -> found.group(1))
+                            .filter(imported -> !isForServerAdapter(name, file, imported)))
+                            .as("imports of %s that docs/reference/code.md lists further up",
                                     file)
                             .isEmpty();
                 }
             }
         }
+    }
+
+    @Test
+    void serverPackagesShowTheirLayerByFolderOrByComment() throws IOException {
+        Path sources = ROOT.resolve("etcd/server/src/main/java/io/jangada/server");
+        List<String> layers = new ArrayList<>();
+        for (String row : rows("server")) {
+            LAYER.matcher(row).results().forEach(found -> layers.add(found.group(1)));
+            String layer = layers.getLast();
+            for (String name : names(row)) {
+                if (name.startsWith("internal") && !name.equals("internal.scheduler")) {
+                    assertThat(name + ".").startsWith("internal." + layer.replace(" ", "") + ".");
+                } else {
+                    assertThat(sources.resolve(name.replace('.', '/') + "/package-info.java"))
+                            .content().contains("Layer: " + layer + ".");
+                }
+            }
+        }
+        assertThat(layers).containsExactly("life cycle", "transport", "admission", "services",
+                "state machine", "shared");
     }
 
     @Test
@@ -164,18 +185,36 @@ class ArrowsTest {
                 .onlyDependOnClassesThat(resideInAPackage("java..")).check(House.CLASSES);
     }
 
-    /* Caller is released in auth, and so is AccessGuard, which uses the door. Neither can move. */
-    private static boolean isCallerAtTheDoor(String usingPackage, String usedClass) {
-        return usingPackage.equals(DOOR) && usedClass.equals(Caller.class.getName());
+    private static boolean isOfServerAdapter(Dependency use) {
+        return use.getOriginClass().getPackageName().startsWith("io.jangada.server.")
+                && CompatibilityCodeTest.comesFromDeprecatedCode(use);
     }
 
-    /** The full names of the packages in the table of {@code module}, from its top. */
+    private static boolean isForServerAdapter(String inPackage, Path file, String imported) {
+        String importer = inPackage + "." + file.getFileName().toString().replace(".java", "");
+        return House.CLASSES.stream().filter(type -> isWithin(type, importer))
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .anyMatch(use -> isWithin(use.getTargetClass(), imported) && isOfServerAdapter(use));
+    }
+
+    private static boolean isWithin(JavaClass type, String topLevel) {
+        return (type.getName() + "$").startsWith(topLevel + "$");
+    }
+
+    /** The full names of the packages in the table of {@code module}, from its bottom. */
     private static List<String> table(String module) throws IOException {
+        return rows(module).stream().flatMap(row -> names(row).stream())
+                .map(name -> "io.jangada." + module + "." + name).toList().reversed();
+    }
+
+    private static List<String> rows(String module) throws IOException {
         return Files.readAllLines(ROOT.resolve("docs/reference/code.md")).stream()
                 .dropWhile(line -> !line.startsWith("| package of `" + module + "` |")).skip(2)
-                .takeWhile(line -> line.startsWith("|"))
-                .flatMap(line -> NAME.matcher(line.split("\\|", -1)[1]).results())
-                .map(name -> "io.jangada." + module + "." + name.group(1)).toList();
+                .takeWhile(line -> line.startsWith("|")).toList();
+    }
+
+    private static List<String> names(String row) {
+        return NAME.matcher(row.split("\\|", -1)[1]).results().map(name -> name.group(1)).toList();
     }
 
     /** The place of the package of {@code type}; -1 if {@code table} does not have it. */

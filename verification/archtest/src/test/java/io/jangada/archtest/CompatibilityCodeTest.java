@@ -4,6 +4,7 @@ package io.jangada.archtest;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
@@ -34,7 +35,7 @@ class CompatibilityCodeTest {
 
     @Test
     void classesThatAreSetApartAreDeprecated() {
-        classes().that().resideInAPackage("..internal.compat").and().areTopLevelClasses().and()
+        classes().that().resideInAPackage("..internal..compat").and().areTopLevelClasses().and()
                 .doNotHaveSimpleName("package-info").should().beAnnotatedWith(Deprecated.class)
                 .check(House.CLASSES);
     }
@@ -53,6 +54,13 @@ class CompatibilityCodeTest {
 
     private static boolean isOurs(JavaClass type) {
         return House.CLASSES.contain(type.getName());
+    }
+
+    /** Whether a deprecated class or member has this dependency. ArchUnit names the member only in the description. */
+    static boolean comesFromDeprecatedCode(Dependency use) {
+        return isDeprecated(use.getOriginClass()) || use.getOriginClass().getMembers().stream()
+                .anyMatch(member -> isDeprecated(member)
+                        && use.getDescription().startsWith(member.getDescription()));
     }
 
     private static boolean isDeprecated(JavaMember member) {

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
-import io.jangada.server.internal.directory.Origin;
+import io.jangada.server.internal.services.origin.Origin;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

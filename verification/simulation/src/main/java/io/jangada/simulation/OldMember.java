@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
-import io.jangada.server.internal.directory.Origin;
+import io.jangada.server.internal.services.origin.Origin;
 
 /**
  * A member of an earlier cluster with the same cluster ID. It may come back at any time. Immutable.

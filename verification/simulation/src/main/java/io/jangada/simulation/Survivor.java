@@ -5,7 +5,7 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.internal.StoppedHost;
-import io.jangada.server.internal.directory.Origin;
+import io.jangada.server.internal.services.origin.Origin;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;

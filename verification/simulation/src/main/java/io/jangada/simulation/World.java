@@ -9,7 +9,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.directory.Origin;
+import io.jangada.server.internal.services.origin.Origin;
 import io.jangada.wal.disk.DiskCrashedException;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;

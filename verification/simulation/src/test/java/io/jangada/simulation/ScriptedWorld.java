@@ -11,7 +11,7 @@ import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotStatus;
-import io.jangada.server.internal.directory.Origin;
+import io.jangada.server.internal.services.origin.Origin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

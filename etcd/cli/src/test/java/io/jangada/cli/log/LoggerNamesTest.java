@@ -13,14 +13,21 @@ class LoggerNamesTest {
     /** Each log line shows its logger, so a class that moves must keep the name. */
     @ParameterizedTest
     @CsvSource({
-        "directory.DataDirectory, EtcdServer",
-        "directory.DirectoryMove, DirectoryMove",
-        "directory.Quarantine,    Quarantine",
-        "duties.AutoCompactor,    AutoCompactor",
-        "lifecycle.Ending,        EtcdServer",
-        "lifecycle.RequestLoop,   RequestLoop",
-        "ports.ClientPorts,       ClientPorts",
-        "ports.Listening,         Listening"})
+        "lifecycle.Ending,                  EtcdServer",
+        "lifecycle.RequestLoop,             RequestLoop",
+        "lifecycle.directory.DataDirectory, EtcdServer",
+        "lifecycle.directory.DirectoryMove, DirectoryMove",
+        "lifecycle.directory.Quarantine,    Quarantine",
+        "lifecycle.ports.ClientPorts,       ClientPorts",
+        "lifecycle.ports.Listening,         Listening",
+        "services.duties.AutoCompactor,     AutoCompactor",
+        "services.duties.QuotaGrace,        internal.duties.QuotaGrace",
+        "services.health.Checkup,           internal.health.Checkup",
+        "services.health.PeerTrials,        internal.health.PeerTrials",
+        "services.health.Stored,            internal.health.Stored",
+        "services.space.SpaceService,       internal.space.SpaceService",
+        "services.writes.RequestAdmission,  internal.admission.RequestAdmission",
+        "shared.text.ScriptMessages,        internal.ScriptMessages"})
     void loggerHasItsReleasedName(String type, String released) throws Exception {
         Field logger = Class.forName("io.jangada.server.internal." + type)
                 .getDeclaredField("LOGGER");

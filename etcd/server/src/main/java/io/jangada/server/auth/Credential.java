@@ -2,8 +2,8 @@
 package io.jangada.server.auth;
 
 import io.grpc.Metadata;
-import io.jangada.server.internal.door.CallPermit;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.admission.CallPermit;
+import io.jangada.server.internal.shared.call.RequestContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

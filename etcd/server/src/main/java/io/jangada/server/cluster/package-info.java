@@ -1,4 +1,8 @@
-/** The membership of the cluster and its changes. Thread-safe: the work is done on the server loop. */
+/**
+ * The membership of the cluster and its changes. Thread-safe: the work is done on the server loop.
+ *
+ * <p>Layer: services.
+ */
 @NullMarked
 package io.jangada.server.cluster;
 

@@ -12,7 +12,7 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.shared.call.RequestContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

@@ -7,7 +7,7 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 
 /**

@@ -1,4 +1,8 @@
-/** The Lock and Election services. Their clients wait in queues of keys. */
+/**
+ * The Lock and Election services. Their clients wait in queues of keys.
+ *
+ * <p>Layer: services.
+ */
 @NullMarked
 package io.jangada.server.concurrency;
 

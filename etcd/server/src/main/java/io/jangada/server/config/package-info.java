@@ -1,4 +1,8 @@
-/** The configuration of a member: etcd's flags, parsed and checked. Immutable values. */
+/**
+ * The configuration of a member: etcd's flags, parsed and checked. Immutable values.
+ *
+ * <p>Layer: shared.
+ */
 @NullMarked
 package io.jangada.server.config;
 

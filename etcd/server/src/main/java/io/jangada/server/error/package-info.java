@@ -1,4 +1,8 @@
-/** The errors that clients see: etcd's codes and texts. Immutable. */
+/**
+ * The errors that clients see: etcd's codes and texts. Immutable.
+ *
+ * <p>Layer: shared.
+ */
 @NullMarked
 package io.jangada.server.error;
 

@@ -48,7 +48,7 @@ import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.Passwords;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.util.function.Consumer;
 

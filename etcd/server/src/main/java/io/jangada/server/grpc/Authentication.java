@@ -17,7 +17,7 @@ import io.jangada.server.auth.Passwords;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.util.Optional;
 import org.slf4j.Logger;

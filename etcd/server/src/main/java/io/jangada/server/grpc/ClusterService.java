@@ -22,7 +22,7 @@ import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.cluster.PeerUrls;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;

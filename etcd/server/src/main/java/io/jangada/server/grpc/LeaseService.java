@@ -19,7 +19,7 @@ import io.jangada.api.etcd.LeaseTimeToLiveResponse;
 import io.jangada.mvcc.Lease;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.admission.WriteCost;
+import io.jangada.server.internal.services.writes.WriteCost;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;

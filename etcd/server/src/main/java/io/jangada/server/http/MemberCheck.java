@@ -8,7 +8,7 @@ import io.jangada.mvcc.CorruptStoreException;
 import io.jangada.mvcc.ReadView;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Members;
-import io.jangada.server.internal.Readiness;
+import io.jangada.server.internal.services.health.Readiness;
 import io.jangada.server.member.LocalMember;
 import java.util.List;
 import java.util.function.Consumer;

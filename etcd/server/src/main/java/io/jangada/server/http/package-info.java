@@ -1,4 +1,8 @@
-/** The client ports: gRPC and HTTP on one socket. Owned by the Netty loops. */
+/**
+ * The client ports: gRPC and HTTP on one socket. Owned by the Netty loops.
+ *
+ * <p>Layer: transport.
+ */
 @NullMarked
 package io.jangada.server.http;
 

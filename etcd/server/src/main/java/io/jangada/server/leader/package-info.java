@@ -1,4 +1,8 @@
-/** Questions that only the leader can answer. Other members ask them over the connections between the members. Thread-safe. */
+/**
+ * Questions that only the leader can answer. Other members ask them over the connections between the members. Thread-safe.
+ *
+ * <p>Layer: services.
+ */
 @NullMarked
 package io.jangada.server.leader;
 

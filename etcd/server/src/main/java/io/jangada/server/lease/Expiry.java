@@ -9,7 +9,7 @@ import io.jangada.mvcc.backend.BackendException;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.server.apply.ApplyResult;
-import io.jangada.server.internal.admission.RevocationAdmission;
+import io.jangada.server.internal.services.writes.RevocationAdmission;
 import io.jangada.server.member.LocalMember;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,4 +1,8 @@
-/** The expiry of leases on the leader. Owned by the server loop. */
+/**
+ * The expiry of leases on the leader. Owned by the server loop.
+ *
+ * <p>Layer: services.
+ */
 @NullMarked
 package io.jangada.server.lease;
 

@@ -19,7 +19,7 @@ import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.RequestTrace.Way;
 import java.util.concurrent.Executor;

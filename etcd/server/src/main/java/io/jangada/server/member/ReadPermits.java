@@ -4,7 +4,7 @@ package io.jangada.server.member;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.trace.RequestTrace.Way;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

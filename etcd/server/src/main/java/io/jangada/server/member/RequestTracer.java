@@ -4,7 +4,7 @@ package io.jangada.server.member;
 import com.google.protobuf.MessageLite;
 import io.jangada.raftnode.Clock;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.door.RequestContext;
+import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember.Answer;
 import io.jangada.server.trace.Moment;
 import io.jangada.server.trace.RequestTrace;

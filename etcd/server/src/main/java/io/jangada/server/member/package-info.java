@@ -1,5 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The member as the services see it: its parts, and the way of proposals and linearizable reads through its Raft group. */
+/**
+ * The member as the services see it: its parts, and the way of proposals and linearizable reads through its Raft group.
+ *
+ * <p>Layer: services.
+ */
 @NullMarked
 package io.jangada.server.member;
 

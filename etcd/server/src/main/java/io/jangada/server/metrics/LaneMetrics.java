@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.metrics;
 
-import io.jangada.server.internal.load.LoadNames;
 import io.jangada.server.internal.scheduler.Load;
+import io.jangada.server.internal.services.load.LoadNames;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;

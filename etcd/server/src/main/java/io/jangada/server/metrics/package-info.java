@@ -1,4 +1,8 @@
-/** The metrics of a member. They have etcd's names if they have etcd's meaning. Any thread may count. */
+/**
+ * The metrics of a member. They have etcd's names if they have etcd's meaning. Any thread may count.
+ *
+ * <p>Layer: services.
+ */
 @NullMarked
 package io.jangada.server.metrics;
 

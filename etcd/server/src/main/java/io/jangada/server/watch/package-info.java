@@ -1,4 +1,8 @@
-/** Watch streams, fed by the store's hub. Owned by the watch loop. */
+/**
+ * Watch streams, fed by the store's hub. Owned by the watch loop.
+ *
+ * <p>Layer: services.
+ */
 @NullMarked
 package io.jangada.server.watch;
 

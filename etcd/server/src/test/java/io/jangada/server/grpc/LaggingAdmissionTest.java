@@ -16,7 +16,7 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
-import io.jangada.server.internal.OneVoter;
+import io.jangada.server.internal.services.OneVoter;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;

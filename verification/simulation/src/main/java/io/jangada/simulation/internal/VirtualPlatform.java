@@ -11,7 +11,7 @@ import io.jangada.server.internal.lifecycle.Platform;
 import io.jangada.server.internal.lifecycle.StopExceptions;
 import io.jangada.server.internal.lifecycle.Tuning;
 import io.jangada.server.internal.lifecycle.Workers;
-import io.jangada.server.internal.ports.ClientPorts;
+import io.jangada.server.internal.lifecycle.ports.ClientPorts;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -15,7 +15,7 @@ import io.jangada.remote.internal.reader.Changes.Revision;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.UserReader;
-import io.jangada.server.error.internal.FileErrors;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;

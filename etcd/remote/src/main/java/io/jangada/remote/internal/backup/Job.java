@@ -4,7 +4,7 @@ package io.jangada.remote.internal.backup;
 import io.grpc.StatusRuntimeException;
 import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.reader.Calls;
-import io.jangada.server.error.internal.FileErrors;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.util.List;
 
 /** What the threads of one {@code backup run} share. Thread-safe. */

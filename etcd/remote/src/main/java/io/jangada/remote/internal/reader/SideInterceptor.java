@@ -11,7 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.api.etcd.KVGrpc;
-import io.jangada.server.internal.door.Restrictions;
+import io.jangada.server.internal.admission.Restrictions;
 import java.util.concurrent.TimeUnit;
 
 /**

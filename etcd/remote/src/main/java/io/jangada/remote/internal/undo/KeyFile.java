@@ -4,7 +4,7 @@ package io.jangada.remote.internal.undo;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.reader.TempFiles;
-import io.jangada.server.error.internal.FileErrors;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -1,4 +1,8 @@
-/** The classes that the state machine shares with other packages of the server. Not an API. */
+/**
+ * The classes that the state machine shares with other packages of the server. Not an API.
+ *
+ * <p>Layer: state machine.
+ */
 @NullMarked
 package io.jangada.server.apply.internal;
 

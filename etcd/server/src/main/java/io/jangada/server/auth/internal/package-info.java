@@ -1,5 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Parts of authentication that the server's packages share. This is no API, and may change in any release. */
+/**
+ * Parts of authentication that the server's packages share. This is no API, and may change in any release.
+ *
+ * <p>Layer: shared.
+ */
 @NullMarked
 package io.jangada.server.auth.internal;
 

@@ -1,5 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Converts the entries of etcd's log for an import. Not a part of the API. */
+/**
+ * Converts the entries of etcd's log for an import. Not a part of the API.
+ *
+ * <p>Layer: services.
+ */
 @NullMarked
 package io.jangada.server.backup.internal;
 

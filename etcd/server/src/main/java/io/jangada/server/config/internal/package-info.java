@@ -1,4 +1,8 @@
-/** The sizes that a member takes from its machine. Not an API. */
+/**
+ * The sizes that a member takes from its machine. Not an API.
+ *
+ * <p>Layer: shared.
+ */
 @NullMarked
 package io.jangada.server.config.internal;
 

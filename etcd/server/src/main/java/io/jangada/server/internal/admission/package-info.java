@@ -1,5 +1,4 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Checks before a proposal that every member has the memory to apply it. */
+/** The front door: it admits each call, and gives its handler a context. No API. */
 @NullMarked
 package io.jangada.server.internal.admission;
 

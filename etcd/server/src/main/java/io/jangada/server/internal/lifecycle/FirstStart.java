@@ -11,7 +11,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.discovery.DiscoveryException;
 import io.jangada.server.discovery.Registry;
 import io.jangada.server.discovery.SrvRecords;
-import io.jangada.server.internal.directory.DataDirectory;
+import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import java.util.stream.Collectors;
 
 /**

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
-import io.jangada.server.internal.Loggers;
+import io.jangada.server.internal.shared.text.Loggers;
 import java.util.function.BooleanSupplier;
 
 /**

@@ -5,7 +5,7 @@ import io.jangada.network.tcp.TcpOptions;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.ports.ClientPorts;
+import io.jangada.server.internal.lifecycle.ports.ClientPorts;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.random.RandomGenerator;

@@ -2,7 +2,7 @@
 package io.jangada.server.internal.lifecycle;
 
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.internal.Loggers;
+import io.jangada.server.internal.shared.text.Loggers;
 import org.slf4j.Logger;
 
 /**

@@ -2,7 +2,7 @@
 package io.jangada.server.internal.lifecycle;
 
 import io.jangada.raftnode.RaftHost;
-import io.jangada.server.internal.Loggers;
+import io.jangada.server.internal.shared.text.Loggers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

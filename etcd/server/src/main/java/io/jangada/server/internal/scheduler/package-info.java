@@ -1,5 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Decides which call of which client may use memory, reader threads and the log. */
+/**
+ * Decides which call of which client may use memory, reader threads and the log.
+ *
+ * <p>Layer: shared. The package keeps its name because {@code ServerMetrics.attachLoad} was released with one of its types.
+ */
 @NullMarked
 package io.jangada.server.internal.scheduler;
 

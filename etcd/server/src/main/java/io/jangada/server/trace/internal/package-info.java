@@ -1,4 +1,8 @@
-/** The timelines that a member keeps, with their errors and the steps of all members. This is no API, and may change in any release. */
+/**
+ * The timelines that a member keeps, with their errors and the steps of all members. This is no API, and may change in any release.
+ *
+ * <p>Layer: shared.
+ */
 @NullMarked
 package io.jangada.server.trace.internal;
 

@@ -13,7 +13,7 @@ import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.config.CompactionPace;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.corruption.CorruptionChecker;
-import io.jangada.server.internal.door.Restrictions;
+import io.jangada.server.internal.admission.Restrictions;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.metrics.ServerMetrics;
 import java.time.Duration;

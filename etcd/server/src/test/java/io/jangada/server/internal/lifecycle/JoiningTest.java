@@ -28,7 +28,7 @@ import io.jangada.server.RebuildNeededException;
 import io.jangada.server.StartException;
 import io.jangada.server.config.InitialClusterState;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.directory.DataDirectory;
+import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.jangada.remote.internal.destination.s3;
 
 import com.google.common.base.Throwables;
 import io.jangada.remote.internal.output.TerminalText;
-import io.jangada.server.error.internal.FileErrors;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;

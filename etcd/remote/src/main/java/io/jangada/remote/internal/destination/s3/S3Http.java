@@ -2,7 +2,7 @@
 package io.jangada.remote.internal.destination.s3;
 
 import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.server.error.internal.FileErrors;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,0 +1,313 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.admission;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.Grpc;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AuthState;
+import io.jangada.server.auth.Barrier;
+import io.jangada.server.auth.Caller;
+import io.jangada.server.auth.Credential;
+import io.jangada.server.auth.Need;
+import io.jangada.server.auth.Need.KeyAccess;
+import io.jangada.server.auth.Need.Mode;
+import io.jangada.server.auth.Tokens;
+import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.shared.call.EventQueue;
+import io.jangada.server.internal.shared.call.Permit;
+import io.jangada.server.internal.shared.call.RequestContext;
+import io.jangada.server.internal.shared.methods.ApiMethod;
+import io.jangada.server.internal.shared.methods.ApiMethod.Checked;
+import io.jangada.server.member.LocalMember;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The permit of one call: its credential, and the last decision about it. Thread-safe: one lock. */
+public final class CallPermit implements Permit {
+    private static final Need NOTHING = new Need.Nothing();
+    private static final Need ANY_USER = new Need.AnyUser();
+    private static final Need ROOT = new Need.Root();
+    private static final int IPV6_NETWORK_BYTES = 8;
+
+    private final AccessGuard guard;
+    private final Barrier barrier;
+    private final ApiMethod method;
+    private final MethodType type;
+    private final Credential credential;
+    private final Supplier<String> address;
+    /** Written with the lock; read by any thread. */
+    private volatile Caller caller = Caller.ANONYMOUS;
+    /* The needs of the last permitted request, and the state by which it was permitted. */
+    private Need need = NOTHING;
+    private @Nullable AuthState decidedBy;
+    private @Nullable EtcdError refusalInStream;
+
+    public CallPermit(AccessGuard guard, Barrier barrier, ApiMethod method, MethodType type,
+            Credential credential, Supplier<String> address) {
+        this.guard = guard;
+        this.method = method;
+        this.barrier = barrier;
+        this.type = type;
+        this.credential = credential;
+        this.address = address;
+    }
+
+    /**
+     * The permits for the front door of {@code member}. A call that waits for the member to catch up records that in its timeline.
+     *
+     * @param commonName the common name of the client certificate, if it may identify a call's user
+     */
+    public static Permit.Source source(AccessGuard guard, LocalMember member,
+            Function<ServerCall<?, ?>, Optional<String>> commonName) {
+        return (method, call, headers, timing) -> new CallPermit(guard,
+                (caughtUp, failed) -> member
+                        .readIndexFor(RequestContext.timedBy(timing), caughtUp, failed),
+                method, call.getMethodDescriptor().getType(),
+                Credential.of(headers, commonName.apply(call)), () -> address(call));
+    }
+
+    public Credential credential() {
+        return credential;
+    }
+
+    @Override
+    public Caller caller() {
+        return caller;
+    }
+
+    @Override
+    public Caller renewedCaller() {
+        return renewed(guard.state());
+    }
+
+    @Override
+    public synchronized Permit snapshot() {
+        CallPermit copy = new CallPermit(guard, barrier, method, type, credential, address);
+        copy.caller = caller;
+        copy.need = need;
+        copy.decidedBy = decidedBy;
+        copy.refusalInStream = refusalInStream;
+        return copy;
+    }
+
+    @Override
+    public String address() {
+        return address.get();
+    }
+
+    /** The address by which the password guesses of {@code call} are counted. */
+    public static String address(ServerCall<?, ?> call) {
+        return address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    }
+
+    /** For IPv6 it is the network, since one client may use all of its addresses. Empty without a network address, as on a Unix socket. */
+    public static String address(@Nullable SocketAddress client) {
+        if (!(client instanceof InetSocketAddress at) || at.isUnresolved()) {
+            return "";
+        }
+        InetAddress host = at.getAddress();
+        return host instanceof Inet6Address
+                ? HexFormat.of().formatHex(host.getAddress(), 0, IPV6_NETWORK_BYTES)
+                : host.getHostAddress();
+    }
+
+    @Override
+    public Optional<EtcdError> refusalOfCall() {
+        return method.permission() == ApiMethod.Permission.NOBODY
+                ? Optional.of(EtcdError.PERMISSION_DENIED)
+                : Optional.empty();
+    }
+
+    @Override
+    public void check(Object request, EventQueue events, Runnable pass, Consumer<EtcdError> end) {
+        new Check((MessageLite) request, events, pass, end).decide();
+    }
+
+    @Override
+    public synchronized Optional<EtcdError> refusalInStream() {
+        return Optional.ofNullable(refusalInStream);
+    }
+
+    @Override
+    public Optional<EtcdError> refusalOfResponse(Object response) {
+        if (method.checked() != Checked.RESPONSES) {
+            return Optional.empty();
+        }
+        Optional<EtcdError> refusal = refusalAfterChange();
+        Need told = Need.toSee((MessageLite) response);
+        if (refusal.isPresent() || told instanceof Need.Nothing) {
+            return refusal;
+        }
+        AuthState state = guard.state();
+        return guard.refusal(state, renewed(state), told);
+    }
+
+    @Override
+    public synchronized Optional<EtcdError> refusalOfWait() {
+        if (method.checked() != Checked.WAITING) {
+            return Optional.empty();
+        }
+        AuthState state = guard.state();
+        return state.enabled() && guard.resolve(credential, state) instanceof Tokens.Unknown
+                ? Optional.of(EtcdError.INVALID_AUTH_TOKEN)
+                : guard.refusal(state, caller.at(state.revision()), need);
+    }
+
+    /* A stream continues as long as its caller has the permission, at any revision. A unary answer also needs a credential that is
+     * valid at the current revision (etcd: doSerialize). */
+    @Override
+    public synchronized Optional<EtcdError> refusalAfterChange() {
+        AuthState state = guard.state();
+        if (state == decidedBy || decidedBy == null) {
+            return Optional.empty();
+        }
+        Optional<EtcdError> refusal = switch (method.checked()) {
+            case ONCE, IN_STREAM -> Optional.empty();
+            case WAITING -> refusalOfWait();
+            case RESPONSES -> guard.refusal(state,
+                    type == MethodType.UNARY
+                            ? renewed(state)
+                            : caller.at(state.revision()),
+                    need);
+        };
+        if (refusal.isEmpty()) {
+            decidedBy = state;
+        }
+        return refusal;
+    }
+
+    /**
+     * Identifies the caller again if users or roles have changed. A certificate and a valid simple token get the revision of
+     * {@code state}. A JWT and a token that has ended keep their old revision, which permits no read of keys.
+     */
+    private Caller renewed(AuthState state) {
+        Caller last = caller;
+        boolean isOld = last.authRevision() != 0 && last.authRevision() != state.revision();
+        return isOld && guard.resolve(credential, state) instanceof Tokens.Known(Caller known)
+                ? known
+                : last;
+    }
+
+    /**
+     * Whether only the current state may deny {@code need}: the request writes, or depends on the keys of a lease. It needs the leader
+     * anyway, while a read may be meant for a member without one.
+     */
+    private static boolean isLinearizable(Need need) {
+        return need instanceof Need.Keys(List<KeyAccess> all) && all.stream()
+                .anyMatch(one -> one instanceof KeyAccess.OfLease
+                        || (one instanceof KeyAccess.Range range && range.mode() == Mode.WRITE));
+    }
+
+    private synchronized void permitted(Caller known, Need needed, AuthState state) {
+        caller = known;
+        need = needed;
+        decidedBy = state;
+        refusalInStream = null;
+    }
+
+    private synchronized void show(Caller shown, @Nullable EtcdError error) {
+        caller = shown;
+        refusalInStream = error;
+    }
+
+    /** The decision on one request. It may wait once for the member to catch up. For one thread at a time. */
+    private final class Check {
+        private final MessageLite request;
+        private final EventQueue events;
+        private final Runnable pass;
+        private final Consumer<EtcdError> end;
+        private boolean hasWaited;
+
+        Check(MessageLite request, EventQueue events, Runnable pass, Consumer<EtcdError> end) {
+            this.request = request;
+            this.events = events;
+            this.pass = pass;
+            this.end = end;
+        }
+
+        void decide() {
+            AuthState state = guard.state();
+            // A call that is checked again keeps its need, since authentication may be on by then.
+            Need needed = state.enabled() || method.checked() != Checked.ONCE
+                    ? need()
+                    : NOTHING;
+            if (!state.enabled() || needed instanceof Need.Nothing) {
+                permitted(Caller.ANONYMOUS, needed, state);
+                pass.run();
+                return;
+            }
+            switch (guard.resolve(credential, state)) {
+                case Tokens.Known(Caller known) -> decideFor(known, needed, state);
+                case Tokens.Unknown ignored -> refuse(EtcdError.INVALID_AUTH_TOKEN);
+                case Tokens.Later ignored -> refuseUnlessBehind(EtcdError.INVALID_AUTH_TOKEN);
+            }
+        }
+
+        private Need need() {
+            return switch (method.permission()) {
+                case ANYONE -> NOTHING;
+                case ANY_USER -> ANY_USER;
+                case BY_REQUEST -> Need.of(request);
+                case ROOT -> ROOT;
+                case NOBODY ->
+                    throw new IllegalStateException("a call of " + method.name() + " has begun");
+            };
+        }
+
+        private void decideFor(Caller known, Need needed, AuthState state) {
+            EtcdError refusal = guard.refusal(state, known, needed).orElse(null);
+            if (refusal == null) {
+                permitted(known, needed, state);
+                pass.run();
+            } else if (refusal == EtcdError.PERMISSION_DENIED
+                    && isLinearizable(needed)) {
+                refuseUnlessBehind(refusal);
+            } else {
+                refuse(refusal);
+            }
+        }
+
+        private void refuseUnlessBehind(EtcdError refusal) {
+            if (hasWaited) {
+                refuse(refusal);
+                return;
+            }
+            hasWaited = true;
+            events.hold();
+            barrier.await(() -> events.release(this::decide),
+                    error -> events.release(() -> failed(error)));
+        }
+
+        /* The error UNAVAILABLE ends the stream, and the client goes to another member. That one may already know the token. */
+        private void failed(EtcdError error) {
+            if (error.status().getCode() == Status.Code.UNAVAILABLE) {
+                end.accept(error);
+            } else {
+                refuse(error);
+            }
+        }
+
+        private void refuse(EtcdError error) {
+            if (method.checked() == Checked.IN_STREAM) {
+                Caller before = caller;
+                show(Caller.ANONYMOUS, error);
+                pass.run();
+                show(before, null);
+            } else {
+                end.accept(error);
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.admission;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.shared.call.AmbientListener;
+import io.jangada.server.internal.shared.call.Handler;
+import io.jangada.server.internal.shared.call.Permit;
+import io.jangada.server.internal.shared.call.RequestContext;
+import io.jangada.server.internal.shared.call.Timing;
+import io.jangada.server.internal.shared.methods.ApiMethod;
+import io.jangada.server.internal.shared.methods.MethodTable;
+
+/**
+ * Admits the calls of gRPC, the JSON API, web sockets and the console (ADR 40). It decides whether a call runs; the scheduler decides when.
+ * Thread-safe.
+ */
+public record FrontDoor(MemberState member, Permit.Source permits, Timing.Source timings,
+        OpenStreams streams) {
+    /** A door that looks only at the member's state. */
+    public FrontDoor(MemberState member, OpenStreams streams) {
+        this(member, Permit.Source.NONE, Timing.Source.NONE, streams);
+    }
+
+    /** The same service, behind this door. */
+    public ServerServiceDefinition guard(ServerServiceDefinition service) {
+        var guarded = ServerServiceDefinition.builder(service.getServiceDescriptor());
+        service.getMethods().forEach(method -> guarded.addMethod(guard(method)));
+        return guarded.build();
+    }
+
+    private <A, B> ServerMethodDefinition<A, B> guard(ServerMethodDefinition<A, B> method) {
+        Handler<A, B> service = Handler.of(method.getServerCallHandler());
+        Handler<A, B> guarded = (context, call, headers) -> admit(context, call, headers, service);
+        return method.withServerCallHandler(guarded);
+    }
+
+    /** Admits a call for a released guard, which gRPC runs as an interceptor. */
+    public <A, B> ServerCall.Listener<A> intercept(ServerCall<A, B> call, Metadata headers,
+            ServerCallHandler<A, B> next) {
+        // A permit may delay an event. Otherwise each event keeps what the outer interceptors have attached to it.
+        Handler<A, B> service = permits.equals(Permit.Source.NONE)
+                ? (context, admitted, same) -> new AmbientListener<>(
+                        () -> RequestContext.ambient().admitted(Permit.NONE, context.timing()),
+                        next, admitted, same)
+                : Handler.of(next);
+        return admit(RequestContext.ambient(), call, headers, service);
+    }
+
+    private <A, B> ServerCall.Listener<A> admit(RequestContext arrived, ServerCall<A, B> call,
+            Metadata headers, Handler<A, B> service) {
+        ApiMethod method = MethodTable.of(call.getMethodDescriptor());
+        Timing timing = timings.of(method, call, headers);
+        Permit permit = permits.of(method, call, headers, timing);
+        Admission admission = new Admission(member, method, headers);
+        Status refusal = admission.refusalOfCall(headers);
+        if (refusal == null) {
+            refusal = permit.refusalOfCall().map(EtcdError::status).orElse(null);
+        }
+        if (refusal != null) {
+            timing.close(call, refusal, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        var admitted = new AdmittedCall<>(call, headers, admission, permit, timing);
+        var events = admitted
+                .deliverTo(service.start(arrived.admitted(permit, timing), admitted, headers));
+        if (admitted.isStream() || method.checked() == ApiMethod.Checked.WAITING) {
+            admitted.join(streams);
+        }
+        return events;
+    }
+}

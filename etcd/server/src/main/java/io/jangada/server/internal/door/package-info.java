@@ -1,5 +1,0 @@
-/** The front door: it admits each call, and gives its handler a context. No API. */
-@NullMarked
-package io.jangada.server.internal.door;
-
-import org.jspecify.annotations.NullMarked;
