@@ -18,10 +18,14 @@ import io.jangada.server.internal.scheduler.Load;
 import io.jangada.simulation.internal.Dice;
 import io.jangada.simulation.internal.Stage;
 import io.jangada.simulation.internal.socket.NettyLoop;
+import io.jangada.simulation.internal.workload.Setup;
+import io.jangada.simulation.internal.workload.Shortage;
+import io.jangada.simulation.internal.workload.SigningKey;
 import io.jangada.simulation.internal.workload.Workloads;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +54,8 @@ final class ServerRun implements Stage {
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(9);
 
     private final Scenario scenario;
+    private final Setup setup;
+    private final SigningKey key;
     private final Testbed bed;
     private final Chance chance;
     private final LoopbackHub hub;
@@ -61,7 +67,13 @@ final class ServerRun implements Stage {
     private boolean isDropping;
 
     ServerRun(Scenario scenario, Trace trace) {
+        this(scenario, Setup.random(Chance.of(scenario.seed() % ALONE_SEED, "setup")), trace);
+    }
+
+    ServerRun(Scenario scenario, Setup setup, Trace trace) {
         this.scenario = scenario;
+        this.setup = setup;
+        key = new SigningKey(setup);
         bed = new Testbed(scenario.seed() % ALONE_SEED, "servers", trace);
         chance = bed.chance;
         long latencyNanos = chance.nanos(LATENCY_MIN, PEER_LATENCY_MAX);
@@ -69,7 +81,7 @@ final class ServerRun implements Stage {
                 .schedule(isDropping ? lose : deliver, latencyNanos));
         clientLoop = new NettyLoop(bed.wires, bed.time.clock());
         machines = IntStream.rangeClosed(1, MEMBER_COUNT).mapToObj(this::machine).toList();
-        workloads = new Workloads(this, history);
+        workloads = new Workloads(this, setup, history);
     }
 
     static boolean takesPart(Scenario scenario) {
@@ -77,11 +89,12 @@ final class ServerRun implements Stage {
     }
 
     private ServerMachine machine(int number) {
-        long heapBytes = chance.oneOf(List.of(64L, 96L)) << 20;
+        long heapBytes = setup.heapBytes(chance);
         String cluster = IntStream.rangeClosed(1, MEMBER_COUNT)
                 .mapToObj(one -> "server" + one + "=" + peerUrl(one))
                 .collect(Collectors.joining(","));
-        List<String> flags = List.of("--name=server" + number,
+        List<String> flags = new ArrayList<>(setup.flags(key));
+        Collections.addAll(flags, "--name=server" + number,
                 "--data-dir=" + SimulatedMember.DIRECTORY,
                 "--initial-advertise-peer-urls=" + peerUrl(number), "--initial-cluster=" + cluster,
                 "--strict-reconfig-check=false", "--corrupt-check-time=3s",
@@ -108,17 +121,37 @@ final class ServerRun implements Stage {
 
     /** Returns the virtual time that the run took. */
     Duration run() {
+        play(ignored -> runRounds());
+        return Duration.ofNanos(nanos());
+    }
+
+    /** Starts the cluster, lets {@code script} start workloads, and checks the end. Call it once. */
+    void play(Consumer<Workloads> script) {
+        try (key) {
+            prepare();
+            script.accept(workloads);
+            awaitWorkloads();
+            finish();
+        }
+    }
+
+    private void prepare() {
         machines.forEach(ServerMachine::start);
         awaitHealth();
         if (chance.once(4)) {
             workloads.migrate();
             awaitWorkloads();
         }
-        if (chance.once(2)) {
+        workloads.reachLimit();
+        awaitWorkloads();
+        if (setup.hasAuth()) {
             workloads.enableAuth();
             awaitWorkloads();
         }
         workloads.beginMirror();
+    }
+
+    private void runRounds() {
         for (long left = Math.max(1, scenario.span().dividedBy(SPAN_PER_ROUND)); left > 0; left--) {
             workloads.startSome();
             pass(MOMENT);
@@ -126,13 +159,19 @@ final class ServerRun implements Stage {
             workloads.startSome();
             awaitWorkloads();
         }
+    }
+
+    private void finish() {
         workloads.finishMirror();
         awaitWorkloads();
+        if (setup.hasAuth() && chance.once(4)) {
+            workloads.disableAuth();
+            awaitWorkloads();
+        }
         awaitFree(EnumSet.complementOf(EnumSet.of(Lane.OPEN_CALLS))); // That lane also counts idle connections.
         workloads.disconnect();
         awaitFree(EnumSet.allOf(Lane.class));
         ClusterRun.check(history.build());
-        return Duration.ofNanos(nanos());
     }
 
     private List<Consumer<ServerMachine>> troubles() {
@@ -262,6 +301,9 @@ final class ServerRun implements Stage {
 
     @Override
     public Trouble troubleSince(long nanos) {
+        if (setup.shortage() != Shortage.NONE) {
+            return Trouble.FAULT;
+        }
         return Stream.of(Trouble.FAULT, Trouble.CLEAN_STOP)
                 .filter(trouble -> troubleEndNanos.getOrDefault(trouble, -1L) >= nanos).findFirst()
                 .orElse(Trouble.NONE);

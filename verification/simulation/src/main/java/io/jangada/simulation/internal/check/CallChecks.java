@@ -3,6 +3,7 @@ package io.jangada.simulation.internal.check;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.jangada.server.error.EtcdError;
 import io.jangada.simulation.internal.Stage;
 import java.time.Duration;
 import java.util.Set;
@@ -20,7 +21,17 @@ public final class CallChecks {
             Status.Code.OUT_OF_RANGE, Status.Code.FAILED_PRECONDITION,
             Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED);
 
+    /** They also explain these errors, which have the code UNKNOWN, as in etcd. */
+    private static final Set<String> SERVED_MESSAGES = Set.of("election: not leader",
+            String.valueOf(EtcdError.NO_PASSWORD_USER.status().getDescription()));
+
     private CallChecks() {}
+
+    /** Whether a member has decided on the request itself. */
+    public static boolean isServed(Status status) {
+        return SERVED.contains(status.getCode())
+                || SERVED_MESSAGES.contains(String.valueOf(status.getDescription()));
+    }
 
     /** Checks a call that began at {@code callNanos} and ends now. */
     public static void ended(Stage stage, MethodDescriptor<?, ?> method, long callNanos,
@@ -28,7 +39,7 @@ public final class CallChecks {
         Stage.Trouble trouble = stage.troubleSince(callNanos);
         Duration took = Duration.ofNanos(stage.nanos() - callNanos);
         boolean isWrite = WRITES.contains(method.getBareMethodName());
-        boolean isServed = SERVED.contains(status.getCode());
+        boolean isServed = isServed(status);
         Supplier<String> how = () -> method.getBareMethodName() + " ended after " + took.toMillis()
                 + " ms with " + status;
         if (trouble == Stage.Trouble.CLEAN_STOP && isWrite && !isServed) {

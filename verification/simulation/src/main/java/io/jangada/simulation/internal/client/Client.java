@@ -26,6 +26,9 @@ import java.util.function.Consumer;
 public final class Client {
     /** The pause before a retry. */
     public static final Duration BACKOFF = Duration.ofMillis(50);
+    /** A linearizable read of a key that no client writes. */
+    public static final RangeRequest PROBE = RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("health")).build();
     private static final Duration PATIENCE_MAX = Duration.ofMillis(40);
     private static final List<EtcdError> NEEDS_LOGIN = List.of(EtcdError.USER_EMPTY,
             EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION);
@@ -49,9 +52,19 @@ public final class Client {
         return id;
     }
 
+    /** The name with which the client logs in. */
+    public String user() {
+        return user;
+    }
+
     /** From now on, some unary calls have a short deadline, and the client cancels some others. */
     public void becomeImpatient() {
         isImpatient = true;
+    }
+
+    /** Drops the end of the token, as a careless copy does. */
+    public void truncateToken() {
+        token = token.substring(0, stage.dice().between(1, token.length() - 1));
     }
 
     /** Closes all connections. */
@@ -62,10 +75,14 @@ public final class Client {
     /** Begins a streaming call. A unary call comes first, so that the stream has a valid token. */
     public <Q extends Message, R> void open(MethodDescriptor<Q, R> method,
             Consumer<Call<Q, R>> opened) {
-        insist(KVGrpc.getRangeMethod(),
-                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build(),
-                ignored -> connect(connection -> opened
-                        .accept(new Call<>(connection, method, metadata(stage.dice().once(2))))));
+        insist(KVGrpc.getRangeMethod(), PROBE, ignored -> openAtOnce(method, opened));
+    }
+
+    /** Begins a streaming call with the token that the client has, if any. */
+    public <Q extends Message, R> void openAtOnce(MethodDescriptor<Q, R> method,
+            Consumer<Call<Q, R>> opened) {
+        connect(connection -> opened
+                .accept(new Call<>(connection, method, metadata(stage.dice().once(2)))));
     }
 
     /** Retries an idempotent call until it succeeds. */
@@ -90,7 +107,7 @@ public final class Client {
     public <Q extends Message, R> void call(MethodDescriptor<Q, R> method, Q request,
             Runnable beforeAttempt, Consumer<? super Reply<R>> then) {
         beforeAttempt.run();
-        connect(connection -> attempt(connection, method, request, reply -> {
+        callOnce(method, request, reply -> {
             if (reply.status().equals(Connection.UNPROCESSED)) {
                 call(method, request, beforeAttempt, then);
             } else if (NEEDS_LOGIN.stream().anyMatch(reply::is)) {
@@ -98,7 +115,13 @@ public final class Client {
             } else {
                 then.accept(reply);
             }
-        }));
+        });
+    }
+
+    /** Makes a unary call, without a login or a retry. */
+    public <Q extends Message, R> void callOnce(MethodDescriptor<Q, R> method, Q request,
+            Consumer<Reply<R>> then) {
+        connect(connection -> attempt(connection, method, request, then));
     }
 
     private <Q extends Message, R> void attempt(Connection connection,
@@ -127,7 +150,8 @@ public final class Client {
         }
     }
 
-    private void logIn(Runnable then) {
+    /** Gets a new token. */
+    public void logIn(Runnable then) {
         insist(AuthGrpc.getAuthenticateMethod(),
                 AuthenticateRequest.newBuilder().setName(user).setPassword(user).build(),
                 response -> {

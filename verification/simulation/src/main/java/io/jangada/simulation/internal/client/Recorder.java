@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.ResponseHeader;
+import io.jangada.checker.history.Event;
 import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
@@ -67,10 +68,10 @@ public final class Recorder {
     }
 
     /** Records a watcher that begins now. */
-    public WatchRecorder watch(Client client, KeyRange range, long startRevision, boolean prevKv) {
+    public WatchRecorder watch(Client client, KeyRange range, long startRevision, boolean prevKv,
+            Set<Event.Kind> suppressed) {
         return history.watch(client.id(), stage.nanos(),
-                new WatchRequest(range, startRevision, prevKv,
-                        Set.of()));
+                new WatchRequest(range, startRevision, prevKv, suppressed));
     }
 
     private static Response response(Reply<? extends Message> reply) {

@@ -3,8 +3,10 @@ package io.jangada.simulation.internal.workload;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.auth.Permission;
+import io.jangada.api.auth.UserAddOptions;
 import io.jangada.api.etcd.AlarmRequest;
 import io.jangada.api.etcd.AlarmType;
+import io.jangada.api.etcd.AuthDisableRequest;
 import io.jangada.api.etcd.AuthEnableRequest;
 import io.jangada.api.etcd.AuthGrpc;
 import io.jangada.api.etcd.AuthRoleAddRequest;
@@ -37,27 +39,45 @@ import io.jangada.api.etcd.MoveLeaderRequest;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.health.HealthCheckRequest;
 import io.jangada.api.health.HealthGrpc;
+import io.jangada.api.health.HealthListRequest;
+import io.jangada.server.error.EtcdError;
 import java.time.Duration;
 import java.util.List;
 
-/** The calls of an administrator.  */
+/** The calls of an administrator. */
 record Administration(Script root) {
     /** Creates root and {@code user}, who may use all keys that begin with a small letter, and turns authentication on. */
     Job enableAuth(String user) {
-        return addUser("root").then(addUser(user)).then(
-                root.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()));
+        var enable = AuthGrpc.getAuthEnableMethod();
+        var request = AuthEnableRequest.getDefaultInstance();
+        Job tooEarly = new Mistakes(root).fails(EtcdError.ROOT_USER_NOT_FOUND, enable, request);
+        Job addCertified = root.settle(AuthGrpc.getUserAddMethod(),
+                AuthUserAddRequest.newBuilder().setName(Mistakes.CERTIFIED)
+                        .setOptions(UserAddOptions.newBuilder().setNoPassword(true)).build());
+        return tooEarly.then(addUser("root")).beside(addUser(user)).beside(addCertified)
+                .then(root.settle(enable, request));
     }
 
-    private Job addUser(String name) {
+    /** Turns authentication off, which also ends all logins. The cluster must be idle. */
+    Job disableAuth() {
+        return root.settle(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance())
+                .then(new Mistakes(root).fails(EtcdError.AUTH_NOT_ENABLED,
+                        AuthGrpc.getAuthenticateMethod(),
+                        AuthenticateRequest.newBuilder().setName("root").setPassword("root")
+                                .build()));
+    }
+
+    /** Creates a user and its role, both with {@code name}. */
+    Job addUser(String name) {
         return root
-                .call(AuthGrpc.getUserAddMethod(),
+                .settle(AuthGrpc.getUserAddMethod(),
                         AuthUserAddRequest.newBuilder().setName(name).setPassword(name).build())
-                .then(root.call(AuthGrpc.getRoleAddMethod(),
+                .then(root.settle(AuthGrpc.getRoleAddMethod(),
                         AuthRoleAddRequest.newBuilder().setName(name).build()))
-                .then(root.call(AuthGrpc.getRoleGrantPermissionMethod(),
+                .then(root.settle(AuthGrpc.getRoleGrantPermissionMethod(),
                         AuthRoleGrantPermissionRequest.newBuilder().setName(name)
                                 .setPerm(permission()).build()))
-                .then(root.call(AuthGrpc.getUserGrantRoleMethod(),
+                .then(root.settle(AuthGrpc.getUserGrantRoleMethod(),
                         AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build()));
     }
 
@@ -145,6 +165,7 @@ record Administration(Script root) {
                         LeaseLeasesRequest.getDefaultInstance()))
                 .then(root.call(HealthGrpc.getCheckMethod(),
                         HealthCheckRequest.getDefaultInstance()))
+                .then(root.call(HealthGrpc.getListMethod(), HealthListRequest.getDefaultInstance()))
                 .then(root.call(MaintenanceGrpc.getStatusMethod(),
                         StatusRequest.getDefaultInstance()))
                 .then(root.call(MaintenanceGrpc.getAlarmMethod(),

@@ -14,6 +14,7 @@ import io.jangada.api.lock.UnlockRequest;
 import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
+import io.jangada.simulation.internal.check.CallChecks;
 import io.jangada.simulation.wire.EtcdWords;
 import java.time.Duration;
 
@@ -70,15 +71,34 @@ final class Contest {
                         script.recorder().allow(new Request.Put(EtcdWords.bytes(leader.getKey()),
                                 EtcdWords.bytes(name), lease, false));
                         hold(script)
-                                .then(script.call(ElectionGrpc.getProclaimMethod(),
-                                        ProclaimRequest.newBuilder().setLeader(leader)
-                                                .setValue(name).build()))
+                                .then(proclaim(script, leader, true))
                                 .beside(script.call(ElectionGrpc.getLeaderMethod(), who))
-                                .then(script.call(ElectionGrpc.getResignMethod(),
-                                        ResignRequest.newBuilder().setLeader(leader).build()))
+                                .then(resign(script, leader))
                                 .start(done);
                     } else {
                         done.run();
+                    }
+                });
+    }
+
+    private Job resign(Script script, LeaderKey leader) {
+        return done -> script.client().call(ElectionGrpc.getResignMethod(),
+                ResignRequest.newBuilder().setLeader(leader).build(), reply -> {
+                    if (reply.isOk()) {
+                        proclaim(script, leader, false).start(done);
+                    } else {
+                        done.run();
+                    }
+                });
+    }
+
+    private Job proclaim(Script script, LeaderKey leader, boolean leads) {
+        return script.call(ElectionGrpc.getProclaimMethod(),
+                ProclaimRequest.newBuilder().setLeader(leader).setValue(name).build(), reply -> {
+                    if (CallChecks.isServed(reply.status()) && reply.isOk() != leads) {
+                        throw script.stage().broken("only the elected client proclaims",
+                                (leads ? "the leader got " : "a former leader got ")
+                                        + reply.status());
                     }
                 });
     }

@@ -10,6 +10,11 @@ public interface Job {
     /** Begins the work, and runs {@code done} once at its end. */
     void start(Runnable done);
 
+    /** Runs all {@code jobs} at the same time. There must be at least one. */
+    static Job all(List<Job> jobs) {
+        return jobs.stream().reduce(Job::beside).orElseThrow();
+    }
+
     /** Runs {@code next} after this job. */
     default Job then(Job next) {
         return done -> start(() -> next.start(done));

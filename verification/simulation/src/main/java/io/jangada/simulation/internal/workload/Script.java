@@ -9,8 +9,10 @@ import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
 import io.jangada.simulation.internal.Dice;
 import io.jangada.simulation.internal.Stage;
+import io.jangada.simulation.internal.check.CallChecks;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.Recorder;
+import io.jangada.simulation.internal.client.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,6 +58,27 @@ record Script(Stage stage, Recorder recorder, Client client) {
     /** A call that changes no key. Only its status is checked. */
     <Q extends Message, R> Job call(MethodDescriptor<Q, R> method, Q request) {
         return done -> client.call(method, request, ignored -> done.run());
+    }
+
+    /** A call that changes no key. {@code check} gets its result. */
+    <Q extends Message, R> Job call(MethodDescriptor<Q, R> method, Q request,
+            Consumer<Reply<R>> check) {
+        return done -> client.call(method, request, check.andThen(ignored -> done.run()));
+    }
+
+    /** Retries a change of users or roles until it succeeds, or until the data refuses it. */
+    <Q extends Message, R> Job settle(MethodDescriptor<Q, R> method, Q request) {
+        return done -> client.call(method, request, reply -> {
+            if (CallChecks.isServed(reply.status())) {
+                done.run();
+            } else {
+                pause(Client.BACKOFF).then(settle(method, request)).start(done);
+            }
+        });
+    }
+
+    Job pause(Duration exactly) {
+        return done -> stage.later(exactly, done);
     }
 
     Job sleep(Duration max) {

@@ -9,10 +9,8 @@ import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchProgressRequest;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
-import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.Event;
 import io.jangada.checker.history.KeyRange;
-import io.jangada.checker.history.Request;
 import io.jangada.checker.history.WatchRecorder;
 import io.jangada.checker.history.WatchResponse.Compacted;
 import io.jangada.checker.history.WatchResponse.Created;
@@ -24,6 +22,7 @@ import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.wire.EtcdWords;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Watches a range on a stream of its own, and resumes on a new stream if that one fails. */
@@ -33,6 +32,7 @@ final class Watcher {
     private final Script script;
     private final Stage stage;
     private final KeyRange range;
+    private final Set<Event.Kind> suppressed;
     private final boolean isSlow;
     /** 0 before the first response. */
     private long nextRevision;
@@ -41,6 +41,11 @@ final class Watcher {
     private @Nullable Attempt current;
 
     Watcher(Script script, KeyRange range) {
+        this(script, range, Set.of());
+    }
+
+    Watcher(Script script, KeyRange range, Set<Event.Kind> suppressed) {
+        this.suppressed = suppressed;
         this.script = script;
         this.stage = script.stage();
         this.range = range;
@@ -55,13 +60,19 @@ final class Watcher {
     /** Ends the watcher once it has all events up to the cluster's present revision. */
     void finish(Runnable then) {
         done = then;
-        script.client().insist(KVGrpc.getRangeMethod(),
-                EtcdWords.range(new Request.Range(Bytes.utf8("health"))), response -> {
-                    lastRevision = response.getHeader().getRevision();
-                    if (current != null) {
-                        current.requestProgress();
-                    }
-                });
+        script.client().insist(KVGrpc.getRangeMethod(), Client.PROBE, response -> {
+            lastRevision = response.getHeader().getRevision();
+            if (current != null) {
+                current.requestProgress();
+            }
+        });
+    }
+
+    private static WatchCreateRequest.FilterType filter(Event.Kind kind) {
+        return switch (kind) {
+            case PUT -> WatchCreateRequest.FilterType.NOPUT;
+            case DELETE -> WatchCreateRequest.FilterType.NODELETE;
+        };
     }
 
     /** One stream. */
@@ -76,11 +87,13 @@ final class Watcher {
         Attempt(Call<WatchRequest, WatchResponse> call) {
             this.call = call;
             boolean prevKv = script.dice().once(3);
-            recorder = script.recorder().watch(script.client(), range, nextRevision, prevKv);
+            recorder = script.recorder().watch(script.client(), range, nextRevision, prevKv,
+                    suppressed);
             call.listen(this::received, this::ended);
             call.send(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()
                     .setKey(EtcdWords.bytes(range.key()))
                     .setRangeEnd(EtcdWords.bytes(range.end())).setStartRevision(nextRevision)
+                    .addAllFilters(suppressed.stream().sorted().map(Watcher::filter).toList())
                     .setPrevKv(prevKv).setProgressNotify(true)).build());
         }
 

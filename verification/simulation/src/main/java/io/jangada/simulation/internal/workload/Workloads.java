@@ -4,6 +4,7 @@ package io.jangada.simulation.internal.workload;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.checker.history.Bytes;
+import io.jangada.checker.history.Event;
 import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
@@ -16,6 +17,7 @@ import io.jangada.simulation.internal.client.Recorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +33,16 @@ public final class Workloads {
     private final Recorder recorder;
     private final List<Client> clients = new ArrayList<>();
     private final List<String> unfinished = new ArrayList<>();
-    private boolean hasAuth;
+    private final Setup setup;
     private @Nullable Watcher mirror;
 
     private enum Kind {
-        SMALL_REQUESTS, BATCHES, LISTS, FAN_OUT, LEASE, CONTEST, GUEST, LEARNER, INSPECTION, FORBIDDEN
+        SMALL_REQUESTS, BATCHES, LISTS, FAN_OUT, LEASE, CONTEST, GUEST, LEARNER, INSPECTION, FORBIDDEN, MISTAKES, RENEWALS, TENANT, IDLE_TOKEN, TRUNCATED_TOKEN, FLOOD
     }
 
     /** The clients record their operations in {@code history}. */
-    public Workloads(Stage stage, HistoryBuilder history) {
+    public Workloads(Stage stage, Setup setup, HistoryBuilder history) {
+        this.setup = setup;
         this.stage = stage;
         dice = stage.dice();
         recorder = new Recorder(stage, history);
@@ -47,8 +50,23 @@ public final class Workloads {
 
     /** Turns authentication on. The cluster must be healthy. */
     public void enableAuth() {
-        hasAuth = true;
         start("AUTH", new Administration(script(ROOT)).enableAuth(USER));
+    }
+
+    /** Turns authentication off, after the last application. */
+    public void disableAuth() {
+        start("AUTH", new Administration(script(ROOT)).disableAuth());
+    }
+
+    /** Checks the limit behind the run's shortage. The cluster must be healthy and idle, with authentication off. */
+    public void reachLimit() {
+        start("LIMIT", switch (setup.shortage()) {
+            case NONE -> Runnable::run;
+            case SPACE -> new FullDatabase(script(ROOT)).job();
+            case RATE -> new Burst(script(USER))::start;
+            case MEMORY -> new Flood(script(USER))
+                    .among(Stream.generate(() -> script(USER)).limit(3).toList());
+        });
     }
 
     /** Fills the cluster as a standby, and opens it. The cluster must be healthy and empty. */
@@ -78,9 +96,18 @@ public final class Workloads {
     public void startSome() {
         start(Kind.SMALL_REQUESTS.name(), job(Kind.SMALL_REQUESTS));
         for (int left = dice.between(1, 3); left > 0; left--) {
-            Kind kind = dice.oneOf(List.of(Kind.values()));
+            Kind kind = dice.oneOf(Stream.of(Kind.values()).filter(this::fitsSetup).toList());
             start(kind.name(), job(kind));
         }
+    }
+
+    private boolean fitsSetup(Kind kind) {
+        return switch (kind) {
+            case TENANT, TRUNCATED_TOKEN -> setup.hasAuth();
+            case IDLE_TOKEN -> setup.hasAuth() && setup.tokenTtl().equals(Setup.SHORT_TOKEN_TTL);
+            case FLOOD -> setup.shortage() == Shortage.MEMORY;
+            default -> true;
+        };
     }
 
     /** The names of the applications that still run. */
@@ -93,14 +120,14 @@ public final class Workloads {
         clients.forEach(client -> stage.later(Duration.ZERO, client::close));
     }
 
-    private void start(String kind, Job job) {
+    void start(String kind, Job job) {
         String name = kind + " of client " + clients.size();
         stage.tell(name + " begins");
         unfinished.add(name);
         stage.later(Duration.ZERO, () -> job.start(() -> unfinished.remove(name)));
     }
 
-    private Script script(String user) {
+    Script script(String user) {
         clients.add(new Client(stage, clients.size() + 1, user));
         return new Script(stage, recorder, clients.getLast());
     }
@@ -129,7 +156,29 @@ public final class Workloads {
             case LEARNER -> new Administration(script(ROOT)).tryLearner();
             case FORBIDDEN -> forbidden(script(USER));
             case INSPECTION -> new Administration(script(ROOT)).inspect();
+            case MISTAKES -> mistakes(script(ROOT));
+            case RENEWALS -> Renewals.of(script(USER));
+            case TENANT -> tenant(script(ROOT), script("tenant" + clients.size()));
+            case IDLE_TOKEN -> new IdleToken(script(USER), setup)::start;
+            case TRUNCATED_TOKEN -> Mistakes.truncatedToken(script(USER));
+            case FLOOD -> flood(application());
         };
+    }
+
+    private Job mistakes(Script root) {
+        Job nested = new NestedWrites(root)::start;
+        return new Mistakes(root).some(setup.hasAuth()).then(nested.copies(4));
+    }
+
+    private static Job tenant(Script root, Script user) {
+        return new Administration(root).addUser(user.client().user())
+                .then(new Tenant(root, user).job()).then(new RevokedWatch(root, user)::start);
+    }
+
+    /** The member sheds the other calls of the same connection too, wherever they are. */
+    private Job flood(Script script) {
+        return dice.oneOf(List.of(smallRequests(script), batches(script), Lists.of(script)))
+                .beside(script.sleep(THINK_MAX.multipliedBy(5)).then(new Flood(script).job()));
     }
 
     private Job smallRequests(Script script) {
@@ -149,7 +198,7 @@ public final class Workloads {
                 new Request.DeleteRange(KeyRange.of(put.key()), true)));
         Request request = dice.once(2) ? op : new Request.Txn(List.of(), List.of(), List.of(op));
         return done -> script.send(request, response -> {
-            if (hasAuth && response instanceof Response.Done) {
+            if (setup.hasAuth() && response instanceof Response.Done) {
                 throw stage.broken("a user needs a permission", USER + " has sent " + request);
             }
             done.run();
@@ -171,11 +220,14 @@ public final class Workloads {
                 .then(writer.send(() -> writer.put("config", 60_000, 0))).then(compact).times(2);
         return done -> {
             List<Watcher> watchers = Stream
-                    .generate(() -> new Watcher(agents, KeyRange.of(Bytes.utf8("config"))))
+                    .generate(() -> new Watcher(agents, KeyRange.of(Bytes.utf8("config")),
+                            dice.once(8)
+                                    ? Set.of(dice.oneOf(List.of(Event.Kind.values())))
+                                    : Set.of()))
                     .limit(dice.between(2, 10)).toList();
             watchers.forEach(Watcher::begin);
-            publish.then(watchers.stream().<Job>map(watcher -> watcher::finish).reduce(Job::beside)
-                    .orElseThrow()).start(done);
+            publish.then(Job.all(watchers.stream().<Job>map(watcher -> watcher::finish).toList()))
+                    .start(done);
         };
     }
 }
