@@ -6,9 +6,12 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.checker.Verdict.Passed;
 import io.jangada.checker.Verdict.Undecided;
 import io.jangada.checker.Verdict.Violated;
+import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.History;
 import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.InitialState;
+import io.jangada.checker.history.KeyRange;
+import io.jangada.checker.history.WatchResponse;
 import io.jangada.checker.revision.RevisionChecker;
 import io.jangada.mvcc.KvHash;
 import io.jangada.mvcc.ReadView;
@@ -16,6 +19,11 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.Command;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.error.EtcdError;
+import io.jangada.simulation.internal.client.ApiRequest;
+import io.jangada.simulation.internal.client.Client;
+import io.jangada.simulation.internal.client.Recorder;
+import io.jangada.simulation.internal.workload.Script;
+import io.jangada.simulation.internal.workload.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,8 +45,8 @@ final class ClusterRun {
     private final ShardCalls shardCalls;
     private final ShardOperator operator;
     private final HistoryBuilder history;
-    private final List<SimulatedClient> clients = new ArrayList<>();
-    private final List<SimulatedWatcher> watchers = new ArrayList<>();
+    private final List<RoamingClient> clients = new ArrayList<>();
+    private final List<Watcher> watchers = new ArrayList<>();
 
     /** @param initial the keys that clients must find before the cluster's first write */
     ClusterRun(World world, InitialState initial) {
@@ -51,19 +59,30 @@ final class ClusterRun {
         Expiries expiries = new Expiries(history, world.trace().marks(),
                 world.loops().clock());
         world.invariants().tellFirsts((command, result) -> applied(expiries, command, result));
-        addClients(scenario, expiries);
+        ClientNetwork network = new ClientNetwork(world);
+        addClients(scenario, network, expiries);
+        addWatchers(scenario, network);
+    }
+
+    private void addWatchers(Scenario scenario, ClientNetwork network) {
+        Chance chance = Chance.of(scenario.seed(), "watchers");
         for (long id = 1; id <= scenario.count(Size.WATCHERS); id++) {
-            watchers.add(new SimulatedWatcher(world, scenario.count(Size.CLIENTS) + id, history));
+            Client client = new Client(network, scenario.count(Size.CLIENTS) + id, "");
+            KeyRange range = chance.once(2)
+                    ? KeyRange.all()
+                    : KeyRange.of(Bytes.utf8("key" + chance.below(scenario.options().keys())));
+            watchers.add(new Watcher(new Script(network, new Recorder(network, history), client),
+                    range));
         }
     }
 
-    private void addClients(Scenario scenario, Expiries expiries) {
+    private void addClients(Scenario scenario, ClientNetwork network, Expiries expiries) {
         long count = scenario.count(Size.CLIENTS);
         long together = scenario.count(Size.CROWD);
         for (long first = 1; first <= count; first += together) {
-            Crowd crowd = new Crowd(world, first);
+            Crowd crowd = new Crowd(world, network, first);
             for (long id = first; id < first + together && id <= count; id++) {
-                clients.add(new SimulatedClient(world, id, crowd, history, expiries));
+                clients.add(new RoamingClient(world, id, crowd, history, expiries));
             }
         }
     }
@@ -76,10 +95,10 @@ final class ClusterRun {
         } catch (InvalidProtocolBufferException malformed) {
             throw new Violation("well-formed entries", String.valueOf(malformed));
         }
-        long number = request.getHeader().getID();
+        long number = ApiRequest.numberIn(request);
         if (number != 0) {
             world.invariants().written(number, result);
-            world.trueOutcomes().applied(number, result);
+            world.trueOutcomes().applied(number, request, result);
         }
         if (result instanceof ApplyResult.Done done) {
             expiries.applied(request, command.id(), done.revision());
@@ -93,8 +112,8 @@ final class ClusterRun {
     /** Starts members, clients and faults. */
     void begin() {
         world.begin();
-        clients.forEach(SimulatedClient::begin);
-        watchers.forEach(SimulatedWatcher::begin);
+        clients.forEach(RoamingClient::begin);
+        watchers.forEach(Watcher::begin);
         new RecentReads(world).begin();
         nemesis.begin();
         if (!world.shards().isEmpty()) {
@@ -117,10 +136,25 @@ final class ClusterRun {
         nemesis.end();
         recover();
         world.unknowns().end();
-        check(world.trueOutcomes().of(history.build(), world.loops().clock().nanos()));
+        History told = history.build();
+        markWatches(told);
+        check(world.trueOutcomes().of(told, world.loops().clock().nanos()));
         if (!world.shards().isEmpty()) {
             new SleepChecks(world, shardCalls).run();
         }
+    }
+
+    private void markWatches(History told) {
+        watchers.stream().filter(Watcher::hasPaused)
+                .forEach(slow -> world.marks().see(Marks.Point.WATCH_DECLINED));
+        told.watches().forEach(watch -> watch.responses().forEach(response -> {
+            if (response instanceof WatchResponse.Compacted) {
+                world.marks().see(Marks.Point.WATCH_COMPACTED);
+            } else if (response instanceof WatchResponse.Created
+                    && watch.request().startRevision() > 0) {
+                world.marks().see(Marks.Point.WATCH_RESUMED);
+            }
+        }));
     }
 
     World world() {
@@ -137,9 +171,9 @@ final class ClusterRun {
      * state.
      */
     private void recover() {
-        Set<SimulatedClient> done = new HashSet<>();
-        clients.forEach(SimulatedClient::end);
-        await("every request ends", () -> clients.stream().allMatch(SimulatedClient::isIdle));
+        Set<RoamingClient> done = new HashSet<>();
+        clients.forEach(RoamingClient::end);
+        await("every request ends", () -> clients.stream().allMatch(RoamingClient::isIdle));
         clients.forEach(client -> write(client, done));
         await("every client can write", () -> done.size() == clients.size());
         await("all members have applied the same", this::areEqual);
@@ -153,16 +187,16 @@ final class ClusterRun {
                         || process.node().status().last().index() == 0));
         world.invariants().settle();
         world.retireAllBut(members());
-        long revision = members().getFirst().store().revision();
-        await("every watcher is told everything",
-                () -> watchers.stream().allMatch(watcher -> watcher.knows(revision)));
+        Set<Watcher> told = new HashSet<>();
+        watchers.forEach(watcher -> watcher.finish(() -> told.add(watcher)));
+        await("every watcher is told everything", () -> told.size() == watchers.size());
     }
 
     /**
      * Repeats a write of {@code client} until it succeeds. It goes only to current members, because a removed process may
      * still run.
      */
-    private void write(SimulatedClient client, Set<SimulatedClient> done) {
+    private void write(RoamingClient client, Set<RoamingClient> done) {
         client.write(members(), written -> {
             if (written) {
                 done.add(client);
@@ -181,8 +215,8 @@ final class ClusterRun {
         }
     }
 
-    private List<SimulatedMember> members() {
-        List<SimulatedMember> members = new ArrayList<>();
+    private List<ServerProcess> members() {
+        List<ServerProcess> members = new ArrayList<>();
         ConfState confState = world.leader().map(leader -> leader.node().status().confState())
                 .orElse(ConfState.EMPTY);
         Set<Long> ids = new HashSet<>(confState.voters());
@@ -196,7 +230,7 @@ final class ClusterRun {
     }
 
     private boolean areEqual() {
-        List<SimulatedMember> members = members();
+        List<ServerProcess> members = members();
         long last = members.stream().mapToLong(member -> member.node().status().last().index())
                 .max().orElse(0);
         return last >= world.invariants().appliedMax() && members.stream()
@@ -213,7 +247,7 @@ final class ClusterRun {
 
     private void checkHashes() {
         KvHash first = null;
-        for (SimulatedMember member : members()) {
+        for (ServerProcess member : members()) {
             try (ReadView view = member.store().view()) {
                 KvHash hash = view.hashKv(0);
                 if (first != null && !first.equals(hash)) {

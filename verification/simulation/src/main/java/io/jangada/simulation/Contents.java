@@ -9,6 +9,7 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.RangeOptions;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.backup.RevisionBump;
+import io.jangada.simulation.wire.EtcdWords;
 import java.util.List;
 
 /**
@@ -44,7 +45,11 @@ record Contents(long revision, long compactRevision, long historyHash, List<KeyV
 
     /** Returns the revision and the keys as the checker's initial state. */
     InitialState initialState() {
-        return new InitialState(revision, keyValues.stream().map(Translation::keyValue).toList());
+        return new InitialState(revision, keyValues.stream()
+                .map(one -> new io.jangada.checker.history.KeyValue(EtcdWords.bytes(one.key()),
+                        EtcdWords.bytes(one.value()), one.createRevision(), one.modRevision(),
+                        one.version(), one.lease()))
+                .toList());
     }
 
     @Override

@@ -1,38 +1,43 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.simulation.internal.client.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that send requests at the same time to the same member, like the threads of one program
- * over one connection. Their requests arrive together, and so do answers that leave together. A
- * crowd often has only one client.
+ * over one connection. A crowd often has only one client.
  */
 final class Crowd {
     private static final Duration QUICK = Duration.ofNanos(30_000);
-    private static final Duration SLOW = Duration.ofMillis(3);
+    private static final int WINDOW_BYTES = 64 << 10;
     private static final long SECOND_NANOS = 1_000_000_000;
 
     private final World world;
+    private final ClientNetwork network;
+    private final long first;
     private final Chance chance;
+    private final Map<ServerProcess, Connection> connections = new HashMap<>();
     /** The clients that send a request at the next turn. */
     private final List<Runnable> waiting = new ArrayList<>();
     /** The number of requests in the last turn. The pause after them grows with it. */
     private int askedCount = 1;
     /** The time of the next turn, if the scenario limits the requests per second. */
     private long nextNanos;
-    private Piece requests = new Piece(-1);
-    private Piece answers = new Piece(-1);
     /** The member that got the last requests. */
-    private @Nullable SimulatedMember asked;
+    private @Nullable ServerProcess asked;
+    private long askedNanos;
 
     /** Creates an empty crowd. {@code first} is the ID of its first client. */
-    Crowd(World world, long first) {
+    Crowd(World world, ClientNetwork network, long first) {
         this.world = world;
+        this.network = network;
+        this.first = first;
         chance = Chance.of(world.scenario().seed(), "client " + first);
     }
 
@@ -68,31 +73,19 @@ final class Crowd {
         all.forEach(Runnable::run);
     }
 
-    /**
-     * Sends {@code request} to one of {@code processes}. Requests sent at the same time go to the
-     * same member.
-     */
-    void send(List<SimulatedMember> processes, Consumer<SimulatedMember> request) {
-        SimulatedMember to = asked;
-        if (to == null || !requests.takes(now()) || !processes.contains(to)) {
-            SimulatedMember chosen = chance.oneOf(processes);
-            Piece begun = new Piece(now());
-            world.later(chance.span(QUICK, SLOW), () -> chosen.service().execute(begun::open));
-            requests = begun;
-            asked = chosen;
-            to = chosen;
+    /** Chooses one of {@code processes}. Requests of the same moment go to the same one. */
+    ServerProcess choose(List<ServerProcess> processes) {
+        if (asked == null || askedNanos != now() || !processes.contains(asked)) {
+            asked = chance.oneOf(processes);
+            askedNanos = now();
         }
-        SimulatedMember process = to;
-        requests.add(() -> request.accept(process));
+        return asked;
     }
 
-    /** Sends an answer to a client, which runs {@code hear} when the answer arrives. */
-    void answer(Runnable hear) {
-        if (!answers.takes(now())) {
-            answers = new Piece(now());
-            world.later(chance.span(QUICK, SLOW), answers::open);
-        }
-        answers.add(hear);
+    Connection connection(ServerProcess to) {
+        connections.values().removeIf(Connection::isOver);
+        return connections.computeIfAbsent(to,
+                ignored -> new Connection(network, network.dial(first, to), WINDOW_BYTES));
     }
 
     private long now() {

@@ -128,7 +128,7 @@ final class Disasters {
 
     private static boolean isMember(long id, MvccStore store) {
         try (ReadView view = store.view()) {
-            return SimulatedMember.isIn(Applier.applied(view).confState(), id);
+            return MemberChanges.isIn(Applier.applied(view).confState(), id);
         }
     }
 
@@ -160,12 +160,12 @@ final class Disasters {
 
     private static void restore(Seat seat, SnapshotFile file, RevisionBump bump, Scenario scenario)
             throws IOException {
-        RestoredMember restored = new RestoredMember(SimulatedMember.listed(seat.members()));
+        RestoredMember restored = new RestoredMember(MemberFiles.listed(seat.members()));
         MemoryBackend backend = new MemoryBackend();
         restored.writeState(MvccStore.open(backend), file, bump);
         MemoryDisk disk = MemoryDisk.withWindowsRules();
-        try (Wal wal = SimulatedMember.openLog(scenario, seat.id(), disk)) {
-            restored.writeLog(wal, SimulatedMember.GROUP);
+        try (Wal wal = MemberFiles.openLog(scenario, seat.id(), disk)) {
+            restored.writeLog(wal, MemberFiles.GROUP);
         }
         seat.insert(disk, backend, Origin.restored(file.status(), bump,
                 seat.members().stream().map(Member::id).toList()));

@@ -16,8 +16,8 @@ import java.util.Optional;
  * itself may be set to fail. For one thread.
  */
 final class DiskDamage {
-    private static final Path LOG = SimulatedMember.DIRECTORY.resolve("wal");
-    private static final Path SNAPSHOTS = SimulatedMember.DIRECTORY.resolve("snap");
+    private static final Path LOG = MemberFiles.DIRECTORY.resolve("wal");
+    private static final Path SNAPSHOTS = MemberFiles.DIRECTORY.resolve("snap");
     private static final String SEGMENT_SUFFIX = ".wal";
     private static final String SNAPSHOT_SUFFIX = ".snap";
     private static final int PLACES_MAX = 3;

@@ -19,6 +19,7 @@ final class Failovers {
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     private final World world;
+    private final Chance chance;
     private final boolean applies;
     /**
      * Whether to check that lost writes are answered promptly. Narrow links and slow state machines
@@ -26,24 +27,26 @@ final class Failovers {
      */
     private final boolean answersAtOnce;
     /** For each write without an answer, the process that has proposed it. */
-    private final Map<Long, SimulatedMember> open = new TreeMap<>();
+    private final Map<Long, ServerProcess> open = new TreeMap<>();
     private long disturbances;
     private Runnable atNextWrite = () -> {};
 
     Failovers(World world) {
         this.world = world;
         Scenario scenario = world.scenario();
+        chance = Chance.of(scenario.seed(), "failovers");
         applies = scenario.isMild() && scenario.options().preVote()
                 && !scenario.options().leaseReads();
         answersAtOnce = Bandwidth.Limits.of(scenario.seed()).isEmpty()
-                && !SimulatedMember.maySlowDown(scenario);
+                && !SeedTuning.maySlowDown(scenario);
     }
 
-    /** Records that {@code process} proposes the client's write {@code number}. */
-    void proposed(SimulatedMember process, long number) {
-        if (applies) {
+    /** Records that a client sends the write {@code number} to {@code process}. */
+    void sent(ServerProcess process, long number) {
+        if (applies && process.isReady()) {
             open.put(number, process);
-            world.later(Duration.ZERO, atNextWrite);
+            world.later(chance.span(ClientNetwork.LATENCY_MIN, ClientNetwork.LATENCY_MAX),
+                    atNextWrite);
             atNextWrite = () -> {};
         }
     }
@@ -72,7 +75,7 @@ final class Failovers {
     }
 
     /** Called when {@code process} is about to be killed. */
-    void killed(SimulatedMember process) {
+    void killed(ServerProcess process) {
         disturbed();
         open.values().removeIf(process::equals);
         RaftStatus old = process.node().status();
@@ -88,9 +91,9 @@ final class Failovers {
     }
 
     /** Whether all voters follow {@code leader}, reach each other, and may campaign. */
-    private boolean isSettled(SimulatedMember leader, RaftStatus leads) {
+    private boolean isSettled(ServerProcess leader, RaftStatus leads) {
         List<Long> voters = leads.confState().voters();
-        List<SimulatedMember> running = world.processes().stream()
+        List<ServerProcess> running = world.processes().stream()
                 .filter(one -> voters.contains(one.id())).toList();
         return voters.size() >= 3 && running.size() == voters.size()
                 && running.stream().allMatch(one -> {
@@ -144,7 +147,7 @@ final class Failovers {
 
     private void checkAnswers(RaftStatus old, Set<Long> waiting) {
         for (long number : waiting) {
-            SimulatedMember process = open.get(number);
+            ServerProcess process = open.get(number);
             if (process != null) {
                 throw new Violation("a lost write ends early", "member " + process.id()
                         + " has not answered write " + number + " from term " + old.term());

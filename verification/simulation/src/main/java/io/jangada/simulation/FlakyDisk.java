@@ -74,7 +74,7 @@ final class FlakyDisk {
 
     private List<Place> find(String text) throws IOException {
         List<Place> places = new ArrayList<>();
-        for (Path path : memory.list(SimulatedMember.LOG).stream().map(SimulatedMember.LOG::resolve)
+        for (Path path : memory.list(MemberFiles.LOG).stream().map(MemberFiles.LOG::resolve)
                 .filter(LogSpace::isSegment).toList()) {
             try (DiskFile file = memory.open(path)) {
                 byte[] bytes = new byte[(int) file.bytes()];

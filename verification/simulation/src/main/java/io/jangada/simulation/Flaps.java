@@ -49,7 +49,7 @@ final class Flaps {
         });
     }
 
-    private void flap(SimulatedMember leader) {
+    private void flap(ServerProcess leader) {
         world.failovers().disturbed();
         List<Long> followers = world.running().stream().map(Seat::id)
                 .filter(id -> id != leader.id()).toList();

@@ -16,14 +16,14 @@ final class HeldEntries {
     private HeldEntries() {}
 
     /** Call this between two tasks of the member. */
-    static void check(SimulatedMember member, LogLimits limits) {
+    static void check(ServerProcess member, LogLimits limits) {
         GroupStorage storage = (GroupStorage) GroupInternals.of(member.node()).storage();
         long max = limits.memoryBytes();
         if (storage.bytes() > max) {
             check(member, "committed entries", committedBytes(storage), max);
         }
         check(member, "entries that it has read back", storage.pages().bytes(),
-                max / PAGES + PAGES * SimulatedMember.RECORD_BYTES_MAX);
+                max / PAGES + PAGES * MemberFiles.RECORD_BYTES_MAX);
     }
 
     private static long committedBytes(GroupStorage storage) {
@@ -39,7 +39,7 @@ final class HeldEntries {
         }
     }
 
-    private static void check(SimulatedMember member, String what, long bytes, long bytesMax) {
+    private static void check(ServerProcess member, String what, long bytes, long bytesMax) {
         if (bytes > bytesMax) {
             throw new Violation("memory stays within its limits", "member " + member.id()
                     + " holds " + bytes + " bytes of " + what + ", above " + bytesMax);

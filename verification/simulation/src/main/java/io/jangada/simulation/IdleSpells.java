@@ -24,7 +24,7 @@ final class IdleSpells {
             idleUntilNanos = world.loops().clock().nanos() + spell.toNanos();
             world.later(spell, () -> {
                 if (world.leader().filter(leader -> !leader.loops().isHeldUp()).isPresent()
-                        && world.wires().silences().isAsleep(SimulatedMember.GROUP)) {
+                        && world.wires().silences().isAsleep(MemberFiles.GROUP)) {
                     world.marks().see(Marks.Point.SERVER_GROUP_SLEEPS);
                 }
                 begin();

@@ -6,6 +6,7 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.RaftObserver;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Imitates application code that leaves its thread's interrupt flag set, for one seed in three.
@@ -44,9 +45,9 @@ final class InterruptFlags {
         }
     }
 
-    /** Metrics that check the flag, and may leave it set. */
-    RaftMetrics metrics() {
-        return !leaves ? RaftMetrics.NONE : new RaftMetrics() {
+    /** Metrics that check the flag, and may leave it set. Other seeds keep the server's metrics. */
+    Optional<RaftMetrics> metrics() {
+        return !leaves ? Optional.empty() : Optional.of(new RaftMetrics() {
             @Override
             public void proposalEnded(long group, ProposalEnd end, Duration latency) {
                 call("a metric");
@@ -61,7 +62,7 @@ final class InterruptFlags {
             public void walWritten(long bytes) {
                 call("a metric");
             }
-        };
+        });
     }
 
     /** An observer that checks the flag, and may leave it set. */

@@ -43,7 +43,7 @@ final class Laggards {
     }
 
     /** The last and applied index of a process, unchanged since {@code nanos}. */
-    private record Stand(SimulatedMember process, long term, long last, long applied, long nanos) {}
+    private record Stand(ServerProcess process, long term, long last, long applied, long nanos) {}
 
     private final Clock clock;
     private final MemberView view;
@@ -133,7 +133,7 @@ final class Laggards {
      *
      * @param isQueued whether messages between the two wait for their link
      */
-    void look(SimulatedMember process, SimulatedMember leader, boolean isQueued) {
+    void look(ServerProcess process, ServerProcess leader, boolean isQueued) {
         if (!isMild) {
             return;
         }
@@ -143,7 +143,7 @@ final class Laggards {
         boolean stalls = before != null && before.equals(
                 new Stand(process, leads.term(), own.last().index(), own.applied(), before.nanos()))
                 && own.applied() < leads.commit()
-                && SimulatedMember.isIn(leads.confState(), process.id())
+                && MemberChanges.isIn(leads.confState(), process.id())
                 && !isQueued && !process.loops().isHeldUp() && !leader.loops().isHeldUp();
         if (before == null || !stalls) {
             stands.put(process.id(), new Stand(process, leads.term(), own.last().index(),

@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
-import com.google.protobuf.MessageLite;
-import io.jangada.checker.history.Request;
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
@@ -10,9 +10,6 @@ import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.TransferResult;
-import io.jangada.server.auth.Caller;
-import io.jangada.server.error.EtcdError;
-import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,13 +31,6 @@ final class LeaderFaults {
     private static final int ADDED_ENTRIES_MAX = 30;
     private static final long NO_LEASE = 1;
     private static final Duration ROUND_TRIP = Duration.ofMillis(5);
-    private static final LocalMember.Answer UNHEARD = new LocalMember.Answer() {
-        @Override
-        public void done(MessageLite response, long revision) {}
-
-        @Override
-        public void failed(EtcdError error) {}
-    };
 
     private final World world;
     private final Chance chance;
@@ -94,7 +84,7 @@ final class LeaderFaults {
      */
     private void cutOffLeaders(int rounds) {
         world.wires().heal();
-        Optional<SimulatedMember> leader = world.leader();
+        Optional<ServerProcess> leader = world.leader();
         if (over || rounds == 0 || leader.isEmpty()) {
             return;
         }
@@ -178,7 +168,7 @@ final class LeaderFaults {
      */
     private void pauseNowAndThen(Seat seat) {
         if (seat == onlyReachable) {
-            seat.process().map(SimulatedMember::loops).ifPresent(
+            seat.process().map(ServerProcess::loops).ifPresent(
                     loops -> loops.find("raft-node").ifPresent(loops::pause));
             world.later(chance.span(World.SHORT, timeout), () -> {
                 if (!over) {
@@ -189,7 +179,7 @@ final class LeaderFaults {
         }
     }
 
-    private void cutOffBut(SimulatedMember leader, Seat kept) {
+    private void cutOffBut(ServerProcess leader, Seat kept) {
         world.wires().heal();
         if (leader.id() != kept.id()) {
             world.marks().see(Marks.Point.LEADER_CUT_OFF);
@@ -202,15 +192,17 @@ final class LeaderFaults {
     }
 
     /** Proposes commands without effect to a leader, so that it has entries that others lack. */
-    private void addEntries(SimulatedMember leader) {
-        Request nothing = new Request.LeaseRevoke(NO_LEASE);
+    private void addEntries(ServerProcess leader) {
+        Bytes nothing = Bytes.wrap(InternalRaftRequest.newBuilder()
+                .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(NO_LEASE)).build()
+                .toByteArray());
         for (int i = chance.between(0, ADDED_ENTRIES_MAX); i > 0; i--) {
-            leader.member().propose(Caller.MEMBER, Translation.proposal(nothing, 0), UNHEARD);
+            var unused = leader.node().propose(nothing);
         }
         changeMembersAtOnce(leader);
     }
 
-    private void leads(SimulatedMember leader) {
+    private void leads(ServerProcess leader) {
         Seat kept = onlyReachable;
         if (kept != null && !over) {
             cutOffBut(leader, kept);
@@ -226,7 +218,7 @@ final class LeaderFaults {
     }
 
     /** Requests a change of membership that changes nothing, as soon as a member leads. */
-    private void changeMembersAtOnce(SimulatedMember leader) {
+    private void changeMembersAtOnce(ServerProcess leader) {
         if (!over && faults.contains(Fault.CHURN) && faults.contains(Fault.MEMBERSHIP)
                 && chance.once(2)) {
             var unused = leader.node().changeMembership(new ConfChange.V2(
@@ -240,7 +232,7 @@ final class LeaderFaults {
      * Cuts links while a configuration is joint. Some other members may already know of the joint
      * configuration, but none has the entry that leaves it.
      */
-    private void joint(SimulatedMember leader) {
+    private void joint(ServerProcess leader) {
         if (over || !faults.contains(Fault.CHURN)) {
             return;
         }
@@ -254,7 +246,7 @@ final class LeaderFaults {
         }
     }
 
-    private void seeIfJoint(SimulatedMember leader) {
+    private void seeIfJoint(ServerProcess leader) {
         if (leader.node().status().confState().isJoint()) {
             world.marks().see(Marks.Point.PARTITION_WHILE_JOINT);
         }
@@ -264,7 +256,7 @@ final class LeaderFaults {
      * Partitions a joint configuration. The leader's side gets a majority of one voter set, and as
      * few members of the other set as possible.
      */
-    private void isolateOneHalf(SimulatedMember leader) {
+    private void isolateOneHalf(ServerProcess leader) {
         ConfState joint = leader.node().status().confState();
         if (over || !joint.isJoint()) {
             return;

@@ -60,7 +60,7 @@ final class LogSpace {
     }
 
     /** Checks {@code disk}, a copy of the disk of {@code member}. */
-    void check(SimulatedMember member, MemoryDisk disk) throws IOException {
+    void check(ServerProcess member, MemoryDisk disk) throws IOException {
         Files files = files(disk);
         if (files.newestSegment() == lookedSegment) {
             return;
@@ -71,9 +71,9 @@ final class LogSpace {
         long appliedBytes = 0;
         if (files.bytes() > extraBytes) {
             long applied = member.node().status().applied();
-            for (WalRecovery.Group group : SimulatedMember.readLog(scenario, member.id(), disk)) {
+            for (WalRecovery.Group group : MemberFiles.readLog(scenario, member.id(), disk)) {
                 liveBytes += bytes(group, Long.MAX_VALUE);
-                appliedBytes += group.group() == SimulatedMember.GROUP ? bytes(group, applied) : 0;
+                appliedBytes += group.group() == MemberFiles.GROUP ? bytes(group, applied) : 0;
             }
         }
         if (overLive.lasts(files.bytes() > LIVE_FACTOR * liveBytes + extraBytes, files)) {
@@ -93,8 +93,8 @@ final class LogSpace {
         long largestBytes = 0;
         long oldest = Long.MAX_VALUE;
         long newest = 0;
-        for (String name : disk.list(SimulatedMember.LOG)) {
-            Path path = SimulatedMember.LOG.resolve(name);
+        for (String name : disk.list(MemberFiles.LOG)) {
+            Path path = MemberFiles.LOG.resolve(name);
             if (isSegment(path)) {
                 long sequence = HexFormat.fromHexDigitsToLong(name, 0, SEQUENCE_DIGITS);
                 oldest = Math.min(oldest, sequence);
@@ -115,7 +115,7 @@ final class LogSpace {
                 .mapToLong(entry -> RECORD_BYTES + entry.data().size()).sum();
     }
 
-    private static Violation violation(SimulatedMember member, String what) {
+    private static Violation violation(ServerProcess member, String what) {
         return new Violation("log space stays within its limits",
                 "member " + member.id() + " keeps " + what);
     }

@@ -194,7 +194,7 @@ final class Machine {
 
     /** Takes the manifests of all saves from a machine that is down. */
     void loseSaves() throws IOException {
-        Path snapshots = SimulatedMember.DIRECTORY.resolve("snap");
+        Path snapshots = MemberFiles.DIRECTORY.resolve("snap");
         for (String sets : disk.listDirectories(snapshots)) {
             for (String name : disk.list(snapshots.resolve(sets))) {
                 disk.vanish(snapshots.resolve(sets).resolve(name));

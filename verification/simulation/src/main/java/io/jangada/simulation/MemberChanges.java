@@ -2,6 +2,7 @@
 package io.jangada.simulation;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Adds, promotes, removes and replaces members, as an operator would. */
 final class MemberChanges {
@@ -37,22 +39,19 @@ final class MemberChanges {
         return open > 0;
     }
 
+    /** Whether {@code id} is a member in {@code conf}, and stays one when a joint configuration ends. */
+    static boolean isIn(ConfState conf, long id) {
+        return conf.voters().contains(id) || conf.learners().contains(id)
+                || conf.learnersNext().contains(id);
+    }
+
     private Member newMember() {
         return new Member(++lastId, List.of());
     }
 
     /** Adds a learner, if there is a leader. */
     void addLearner() {
-        world.leader().ifPresent(leader -> {
-            Member member = newMember();
-            world.memory().choose(member.id());
-            join(member);
-            // As in the server, the note puts the member into the state's list.
-            Bytes note = Bytes
-                    .wrap(SimulatedMember.listed(List.of(member)).getFirst().toByteArray());
-            told(Marks.Change.ADD_LEARNER, "add learner " + member.id(),
-                    leader.node().membership().addLearner(member, note));
-        });
+        world.leader().ifPresent(leader -> add(leader, true, member -> {}));
     }
 
     /** Adds voters one by one until the cluster has as many as the scenario says. A forced cluster begins with a single voter. */
@@ -67,11 +66,32 @@ final class MemberChanges {
         }
     }
 
-    private void addVoter(SimulatedMember leader) {
+    /** Either the server promotes the member, or the library does. */
+    private void addVoter(ServerProcess leader) {
+        boolean byLibrary = chance.once(2);
+        add(leader, byLibrary, member -> {
+            if (byLibrary) {
+                told(Marks.Change.ADD_VOTER, "add voter " + member.id(),
+                        leader.node().membership().addVoter(member, CATCH_UP));
+            }
+        });
+    }
+
+    /** Adds a member as {@code MemberAdd} does: as a learner, with a record for the state's list. {@code then} runs after a success. */
+    private void add(ServerProcess leader, boolean staysLearner, Consumer<Member> then) {
         Member member = newMember();
+        world.memory().choose(member.id());
         join(member);
-        told(Marks.Change.ADD_VOTER, "add voter " + member.id(),
-                leader.node().membership().addVoter(member, CATCH_UP));
+        var listed = MemberFiles.listed(List.of(member)).getFirst().toBuilder();
+        listed.getRaftAttributesBuilder().setIsLearner(staysLearner);
+        CompletableFuture<ChangeResult> end = leader.node().membership().addLearner(member,
+                Bytes.wrap(listed.build().toByteArray()));
+        told(Marks.Change.ADD_LEARNER, "add learner " + member.id(), end);
+        var unused = end.thenAccept(result -> {
+            if (result instanceof ChangeResult.Done) {
+                then.accept(member);
+            }
+        });
     }
 
     private void join(Member member) {
@@ -113,10 +133,10 @@ final class MemberChanges {
                         membership.remove(other.id()));
                 default -> {
                     if (other.process().isEmpty() || replacesLiveMember()) {
-                        Member member = newMember();
-                        join(member);
-                        told(Marks.Change.REPLACE, "replace " + other.id() + " by " + member.id(),
-                                membership.replace(other.id(), member, CATCH_UP));
+                        add(leader, true,
+                                member -> told(Marks.Change.REPLACE,
+                                        "replace " + other.id() + " by " + member.id(),
+                                        membership.replace(other.id(), member, CATCH_UP)));
                     }
                 }
             }
@@ -130,7 +150,7 @@ final class MemberChanges {
      * 3. The leader crashes, and forgets that the change is committed.
      * 4. It believes that it needs the vote of the other member, which refuses because its log is longer.
      */
-    private void removeAndCrash(SimulatedMember leader, long other) {
+    private void removeAndCrash(ServerProcess leader, long other) {
         world.forcesTake(leader.id(), SLOW_FORCE);
         told(Marks.Change.REMOVE, "remove " + other, leader.node().membership().remove(other));
         crashOnceLearner(leader.id(), other, LOOKS_MAX);

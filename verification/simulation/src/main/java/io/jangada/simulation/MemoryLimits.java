@@ -53,8 +53,7 @@ final class MemoryLimits {
 
     /**
      * Decides at random whether {@code member} gets a low limit. The member must be in the state's
-     * member list, now or later, since the state ignores the limits of others. The server lists every member. The simulator also adds
-     * members with the library's {@code addVoter} and {@code replace}, which do not list them.
+     * member list, now or later, since the state ignores the limits of others.
      */
     void choose(long member) {
         if (isScarce && chance.once(2)) {
@@ -91,7 +90,7 @@ final class MemoryLimits {
     /** Records that the configuration is {@code conf} from {@code index} on. */
     void changed(long index, ConfState conf) {
         published.forEach((member, since) -> {
-            if (index > since && !SimulatedMember.isIn(conf, member)) {
+            if (index > since && !MemberChanges.isIn(conf, member)) {
                 removed.merge(member, index, Math::min);
             }
         });

@@ -167,7 +167,7 @@ final class Nemesis {
         }).orElse(Marks.Target.FOLLOWER);
     }
 
-    private static ConfState confState(SimulatedMember leader) {
+    private static ConfState confState(ServerProcess leader) {
         return leader.node().status().confState();
     }
 
@@ -207,7 +207,7 @@ final class Nemesis {
     }
 
     private void pause(Seat seat) {
-        SimulatedMember process = seat.process().orElseThrow();
+        ServerProcess process = seat.process().orElseThrow();
         if (chance.once(3)) {
             MemberLoops.Loop one = chance.oneOf(process.loops().all());
             world.trace().tell(one + " stands still");

@@ -68,7 +68,7 @@ final class OperatedCluster {
     }
 
     RaftHostBuilder builder(long id) {
-        return RaftHost.builder(CLUSTER_ID, id, SimulatedMember.DIRECTORY)
+        return RaftHost.builder(CLUSTER_ID, id, MemberFiles.DIRECTORY)
                 .random(chance.generator()).balanceLeaders(balances)
                 .network(new AddressedNetwork(hub, id, wires, locates,
                         peer -> host(peer).member().addresses().getFirst()));

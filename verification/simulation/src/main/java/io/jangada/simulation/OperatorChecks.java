@@ -70,9 +70,9 @@ record OperatorChecks(OperatedCluster cluster) {
     void logKeepsItsBound(OperatedHost host) throws IOException {
         long bytes = 0;
         long lastBytes = 0;
-        for (String name : host.disk().list(SimulatedMember.LOG).stream().sorted().toList()) {
+        for (String name : host.disk().list(MemberFiles.LOG).stream().sorted().toList()) {
             if (LogSpace.isSegment(Path.of(name))) {
-                try (DiskFile file = host.disk().open(SimulatedMember.LOG.resolve(name))) {
+                try (DiskFile file = host.disk().open(MemberFiles.LOG.resolve(name))) {
                     bytes += lastBytes;
                     lastBytes = file.bytes();
                 }
@@ -89,7 +89,7 @@ record OperatorChecks(OperatedCluster cluster) {
 
     private long keptBytes(OperatedHost host) throws IOException {
         long bytes = 0;
-        for (WalRecovery.Group stored : Wal.read(host.disk().copy(), SimulatedMember.LOG,
+        for (WalRecovery.Group stored : Wal.read(host.disk().copy(), MemberFiles.LOG,
                 WalConfig.DEFAULT, new WalIdentity(OperatedCluster.CLUSTER_ID, host.id))) {
             long applied = cluster.groups().stream()
                     .filter(group -> group.number == stored.group() && host.works())

@@ -53,7 +53,7 @@ final class QuietGroup {
      * groups.
      */
     private long group() {
-        return SimulatedMember.GROUP + member;
+        return MemberFiles.GROUP + member;
     }
 
     /** Records that the disk has lost data. The group has no other member to recover it from. */
@@ -63,7 +63,7 @@ final class QuietGroup {
 
     /** Checks {@code disk}, a copy of the machine's disk before a start. */
     void check(MemoryDisk disk) {
-        if (committed > 0 && SimulatedMember.durable(scenario, member, disk, group())
+        if (committed > 0 && MemberFiles.durable(scenario, member, disk, group())
                 .filter(log -> log.has(committed, null)).isEmpty()) {
             throw new Violation("a quiet group keeps its entries",
                     "member " + member + " has lost entry " + committed + " of its second group");
@@ -71,18 +71,18 @@ final class QuietGroup {
     }
 
     /** Starts the group on {@code host}. The group stays stopped if it has lost data or the disk fails. */
-    void start(RaftHost host, Seat seat, SimulatedMember.Parts parts) {
+    void start(RaftHost host, Seat seat, World world) {
         if (!exists(scenario.seed())) {
             return;
         }
-        State state = new State(parts);
+        State state = new State(world);
         try {
             if (committed == 0) {
                 host.declareNew(group());
             }
             RaftNode<Boolean> node = host.start(GroupConfig
                     .builder(group(), GroupStart.NEW, List.of(new Member(member, List.of())))
-                    .tick(TICK).limits(SimulatedMember.LIMITS).build(),
+                    .tick(TICK).limits(SeedTuning.LIMITS).build(),
                     new MemoryStateMachine<>(state));
             state.applies = () -> committed = Math.max(committed, node.status().applied() + 1);
             node.addObserver(new RaftObserver() {
@@ -95,10 +95,10 @@ final class QuietGroup {
             });
         } catch (IOException refused) {
             if (!seat.hadDiskFault() && !seat.disk().isCrashed()) {
-                throw parts.invariants().broken("a quiet group keeps its entries",
+                throw world.invariants().broken("a quiet group keeps its entries",
                         "member " + member + " cannot start its second group: " + refused);
             }
-            parts.trace().tell("the second group of member " + member + " does not start");
+            world.trace().tell("the second group of member " + member + " does not start");
         }
     }
 
@@ -114,22 +114,22 @@ final class QuietGroup {
 
     /** An empty state that fails at {@link #POISON}. */
     private static final class State implements MemoryState<Boolean> {
-        private final SimulatedMember.Parts parts;
+        private final World world;
         private Runnable applies = () -> {};
 
-        State(SimulatedMember.Parts parts) {
-            this.parts = parts;
+        State(World world) {
+            this.world = world;
         }
 
         @Override
         public Boolean apply(Bytes command) {
-            parts.flags().check("a state machine");
+            world.flags().check("a state machine");
             applies.run();
             if (command.equals(POISON)) {
-                parts.trace().marks().see(Marks.Point.SECOND_GROUP_FAILS);
+                world.trace().marks().see(Marks.Point.SECOND_GROUP_FAILS);
                 throw new IllegalStateException("the state machine fails, as planned");
             }
-            parts.flags().maybeLeave();
+            world.flags().maybeLeave();
             return true;
         }
 

@@ -26,17 +26,17 @@ final class RecentReads {
     /** Schedules the first read. Each read schedules the next one. */
     void begin() {
         world.later(chance.span(World.SHORT, PAUSE_MAX).plus(world.idleSpells().left()), () -> {
-            List<SimulatedMember> processes = world.processes();
+            List<ServerProcess> processes = world.processes();
             if (!processes.isEmpty()) {
-                SimulatedMember process = chance.oneOf(processes);
+                ServerProcess process = chance.oneOf(processes);
                 Duration lag = chance.span(LAG_MIN, LAG_MAX);
-                process.service().execute(() -> ask(process, lag));
+                process.application().execute(() -> ask(process, lag));
             }
             begin();
         });
     }
 
-    private void ask(SimulatedMember process, Duration lag) {
+    private void ask(ServerProcess process, Duration lag) {
         long sinceNanos = world.loops().clock().nanos() - process.loops().worldNanos(lag)
                 - SLACK_NANOS;
         CompletableFuture<?> unusedEnd = process.node().read(Consistency.within(lag))

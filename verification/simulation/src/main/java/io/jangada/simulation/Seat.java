@@ -27,7 +27,7 @@ final class Seat {
     private Origin origin;
     private MemoryDisk disk = MemoryDisk.withWindowsRules();
     private MemoryBackend backend = new MemoryBackend();
-    private @Nullable SimulatedMember process;
+    private @Nullable ServerProcess process;
     private @Nullable Copy copy;
     private @Nullable Copy copyOfALoss;
     private int runs;
@@ -127,11 +127,11 @@ final class Seat {
         putBack(new Copy(withLog, withState, stored, runs));
     }
 
-    Optional<SimulatedMember> process() {
+    Optional<ServerProcess> process() {
         return Optional.ofNullable(process);
     }
 
-    void process(SimulatedMember started) {
+    void process(ServerProcess started) {
         process = started;
         runs++;
     }

@@ -95,7 +95,7 @@ final class ServerRun implements Stage {
                 .collect(Collectors.joining(","));
         List<String> flags = new ArrayList<>(setup.flags(key));
         Collections.addAll(flags, "--name=server" + number,
-                "--data-dir=" + SimulatedMember.DIRECTORY,
+                "--data-dir=" + MemberFiles.DATA_DIR,
                 "--initial-advertise-peer-urls=" + peerUrl(number), "--initial-cluster=" + cluster,
                 "--strict-reconfig-check=false", "--corrupt-check-time=3s",
                 "--compact-hash-check-enabled", "--compact-hash-check-time=2s", "--bcrypt-cost=4",

@@ -31,7 +31,7 @@ final class Shard implements MemberView {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
     /** The group on one host, from its start to its stop. */
-    record Running(SimulatedMember process, RaftNode<ApplyResult> node, Counter counter) {
+    record Running(ServerProcess process, RaftNode<ApplyResult> node, Counter counter) {
         long id() {
             return process.id();
         }
@@ -65,13 +65,13 @@ final class Shard implements MemberView {
 
     /** Checks the log on {@code seat} before its process starts. */
     void checkDisk(Seat seat) {
-        SimulatedMember.durable(world.scenario(), seat.id(), seat.disk().copy(), group)
+        MemberFiles.durable(world.scenario(), seat.id(), seat.disk().copy(), group)
                 .ifPresentOrElse(found -> invariants.recovered(seat.id(), found),
                         () -> invariants.unreadable(seat.id()));
     }
 
     /** Stops, destroys or starts the group in {@code process}, as the placement demands. */
-    void reconcile(SimulatedMember process) throws IOException {
+    void reconcile(ServerProcess process) throws IOException {
         long id = process.id();
         Running member = running.get(id);
         if (member != null) {
@@ -98,7 +98,7 @@ final class Shard implements MemberView {
                 .thenRun(() -> running.remove(member.id(), member));
     }
 
-    private void start(SimulatedMember process) throws IOException {
+    private void start(ServerProcess process) throws IOException {
         long id = process.id();
         if (placement.start() == GroupStart.NEW && !placement.hasData(id)) {
             process.host().declareNew(group);
@@ -121,7 +121,9 @@ final class Shard implements MemberView {
                 .toList();
         Scenario.Options options = world.scenario().options();
         // A shard gets few writes, and should still take snapshots and send them.
-        return SimulatedMember.group(world.scenario(), group, placement.start(), members)
+        return SeedTuning
+                .withOptions(GroupConfig.builder(group, placement.start(), members),
+                        world.scenario())
                 .snapshotCount(1 + options.snapshotCount() / 10)
                 .catchUpEntries(options.catchUpEntries() < LogLimits.LONG_LOG_ENTRIES
                         ? options.catchUpEntries() / 10
@@ -250,9 +252,9 @@ final class Shard implements MemberView {
 
     /** Traces the elections, and treats an unexplained failure of the group as one of its process. */
     private final class Observer implements RaftObserver {
-        private final SimulatedMember process;
+        private final ServerProcess process;
 
-        Observer(SimulatedMember process) {
+        Observer(ServerProcess process) {
             this.process = process;
         }
 
@@ -286,7 +288,7 @@ final class Shard implements MemberView {
                         running.values().stream().map(other -> other.node().status()))) {
                     turnedAway.add(process.id());
                 } else {
-                    world.stopped(process, failure);
+                    process.failed(failure.get());
                 }
             }
         }

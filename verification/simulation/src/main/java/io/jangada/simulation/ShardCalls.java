@@ -136,7 +136,7 @@ final class ShardCalls {
     private <T> void send(Open call, Supplier<CompletableFuture<T>> ask, Consumer<T> check) {
         count++;
         open.add(call);
-        call.member().process().service().execute(() -> {
+        call.member().process().application().execute(() -> {
             CompletableFuture<?> unusedEnd = ask.get().thenAccept(result -> {
                 call.shard().invariants().keep(() -> check.accept(result));
                 open.remove(call);
@@ -146,7 +146,7 @@ final class ShardCalls {
 
     /** Whether every call has ended, or its process has. */
     boolean haveEnded() {
-        List<SimulatedMember> alive = world.processes();
+        List<ServerProcess> alive = world.processes();
         open.removeIf(call -> !alive.contains(call.member().process()));
         return open.isEmpty();
     }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -77,7 +76,7 @@ final class ShardOperator {
     private void transfer(Shard shard) {
         Shard.Running asked = chance.oneOf(shard.running());
         long to = chance.oneOf(shard.placement().hosts());
-        asked.process().service().execute(() -> {
+        asked.process().application().execute(() -> {
             CompletableFuture<?> unusedEnd = asked.node().transferLeadership(to);
         });
     }
@@ -97,7 +96,7 @@ final class ShardOperator {
     /* A call may never end, because its process may. So the operator repeats it after a fixed time. */
     private void continueMove(Shard shard, long from, long to) {
         CompletableFuture<ChangeResult> answer = new CompletableFuture<>();
-        shard.leader().ifPresent(leader -> leader.process().service().execute(() -> {
+        shard.leader().ifPresent(leader -> leader.process().application().execute(() -> {
             CompletableFuture<?> unusedEnd = leader.node().membership()
                     .move(from, new Member(to, List.of()), CATCH_UP).thenAccept(answer::complete);
         }));
@@ -126,9 +125,10 @@ final class ShardOperator {
     }
 
     private void reconcile() {
-        for (SimulatedMember process : world.processes()) {
+        for (ServerProcess process : world.processes()) {
             // These calls block, so they cannot return while a loop of the host stands still.
-            if (!process.loops().isHeldUp() && !process.node().status().stopped()) {
+            if (!process.loops().isHeldUp() && !process.hasFailed()
+                    && !process.node().status().stopped()) {
                 reconcile(process);
             }
         }
@@ -144,12 +144,12 @@ final class ShardOperator {
     }
 
     private static void promote(Shard shard, long member) {
-        shard.leader().ifPresent(leader -> leader.process().service().execute(() -> {
+        shard.leader().ifPresent(leader -> leader.process().application().execute(() -> {
             CompletableFuture<?> unusedEnd = leader.node().membership().promote(member);
         }));
     }
 
-    private void reconcile(SimulatedMember process) {
+    private void reconcile(ServerProcess process) {
         try {
             world.shards().reconcile(process);
         } catch (IOException failed) {
@@ -158,7 +158,7 @@ final class ShardOperator {
                 throw world.invariants().unexpected(seat.id(), failed);
             }
             world.trace().tell("the operator fails on member " + seat.id() + ": " + failed);
-            world.stopped(process, Optional.of(failed));
+            process.failed(failed);
         }
     }
 }

@@ -69,7 +69,7 @@ final class Shards {
     }
 
     /** Stops, destroys and starts shards in {@code process}, as their placements demand. */
-    void reconcile(SimulatedMember process) throws IOException {
+    void reconcile(ServerProcess process) throws IOException {
         isReconciling = true;
         try {
             for (Shard shard : shards.values()) {

@@ -5,8 +5,10 @@ import io.jangada.checker.history.InitialState;
 import io.jangada.raftnode.VirtualEventLoops;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -19,6 +21,11 @@ public final class Simulation {
     private final Trace trace;
     private final List<ClusterRun> clusters = new ArrayList<>();
 
+    /** The runs that a seed may have, in their order. Each has its own cluster. */
+    enum Part {
+        WORLD, PROGRAM, LONG_RUN, OPERATOR, REPAIRS, SERVERS
+    }
+
     private Simulation(Scenario scenario) {
         this.scenario = scenario;
         SplittableRandom turns = Chance.of(scenario.seed(), "turns").generator();
@@ -28,14 +35,19 @@ public final class Simulation {
 
     /** Runs {@code scenario}. A failure becomes the verdict; this method does not throw it. */
     public static Verdict run(Scenario scenario) {
-        return SharedThread.call(() -> verdict(scenario));
+        return run(scenario, EnumSet.allOf(Part.class));
     }
 
-    private static Verdict verdict(Scenario scenario) {
+    /** Leaves out all runs but {@code parts}. */
+    static Verdict run(Scenario scenario, Set<Part> parts) {
+        return SharedThread.call(() -> verdict(scenario, parts));
+    }
+
+    private static Verdict verdict(Scenario scenario, Set<Part> parts) {
         Simulation simulation = new Simulation(scenario);
         Trace trace = simulation.trace;
         try {
-            simulation.run();
+            simulation.run(parts);
             return new Verdict.Kept(scenario, trace.hash(), trace.marks().counts(),
                     simulation.time(),
                     simulation.clusters.stream().mapToInt(ClusterRun::operationCount).sum(),
@@ -51,7 +63,7 @@ public final class Simulation {
         return Duration.ofNanos(loops.clock().nanos());
     }
 
-    private void run() {
+    private void run(Set<Part> parts) {
         if (scenario.seed() >= ServerRun.ALONE_SEED) {
             loops.runFor(new ServerRun(scenario, trace).run());
             return;
@@ -60,27 +72,33 @@ public final class Simulation {
             loops.runFor(new RepairRun(scenario.seed(), trace).run(scenario.span()));
             return;
         }
+        if (parts.contains(Part.WORLD)) {
+            runWorlds();
+        }
+        if (parts.contains(Part.PROGRAM) && ProgramRun.takesPart(scenario)) {
+            new ProgramRun(scenario.seed(), trace).run(scenario.span());
+        }
+        if (parts.contains(Part.LONG_RUN) && LongRun.takesPart(scenario)) {
+            new LongRun(scenario.seed(), trace).run(scenario.span());
+        }
+        if (parts.contains(Part.OPERATOR) && Operator.takesPart(scenario)) {
+            new Operator(scenario.seed(), trace).run(scenario.span());
+        }
+        if (parts.contains(Part.REPAIRS) && RepairRun.takesPart(scenario)) {
+            new RepairRun(scenario.seed(), trace).run(scenario.span());
+        }
+        if (parts.contains(Part.SERVERS) && ServerRun.takesPart(scenario)) {
+            new ServerRun(scenario, trace).run();
+        }
+    }
+
+    private void runWorlds() {
         Disasters disasters = new Disasters(scenario);
         World first = new World(scenario, loops, trace);
         first.sitVoters();
         Optional<ClusterRun> next = Optional.of(new ClusterRun(first, InitialState.EMPTY));
         while (next.isPresent()) {
             next = run(next.get(), disasters);
-        }
-        if (ProgramRun.takesPart(scenario)) {
-            new ProgramRun(scenario.seed(), trace).run(scenario.span());
-        }
-        if (LongRun.takesPart(scenario)) {
-            new LongRun(scenario.seed(), trace).run(scenario.span());
-        }
-        if (Operator.takesPart(scenario)) {
-            new Operator(scenario.seed(), trace).run(scenario.span());
-        }
-        if (RepairRun.takesPart(scenario)) {
-            new RepairRun(scenario.seed(), trace).run(scenario.span());
-        }
-        if (ServerRun.takesPart(scenario)) {
-            new ServerRun(scenario, trace).run();
         }
     }
 

@@ -84,7 +84,7 @@ final class SleepChecks {
     }
 
     private void checkCalls() {
-        List<SimulatedMember> processes = world.processes();
+        List<ServerProcess> processes = world.processes();
         List<Reign> reigns = reigns();
         for (Shard shard : world.shards().all()) {
             if (chance.once(3)) {
@@ -124,7 +124,7 @@ final class SleepChecks {
                 + ": " + outage);
         world.marks().see(outage);
         Runnable repair = outage.begin(world, target.shard(), target.leader());
-        List<SimulatedMember> processes = world.processes();
+        List<ServerProcess> processes = world.processes();
         if (outage.cutsLinks()) {
             awaitEach(hit, reign -> !reign.lasts(), STEP_DOWN)
                     .filter(ignored -> stillRun(processes)).ifPresent(late -> {
@@ -161,12 +161,12 @@ final class SleepChecks {
     }
 
     /** Whether no process has ended. A disk fault that was armed earlier may strike now, and then no bound holds. */
-    private boolean stillRun(List<SimulatedMember> processes) {
+    private boolean stillRun(List<ServerProcess> processes) {
         return world.processes().containsAll(processes)
                 && processes.stream().noneMatch(process -> process.node().status().stopped());
     }
 
-    private void awaitCalls(List<SimulatedMember> processes) {
+    private void awaitCalls(List<ServerProcess> processes) {
         await(calls::haveEnded, Shard.CALL_TIMEOUT.plusSeconds(1));
         if (stillRun(processes)) {
             calls.checkEnded();

@@ -40,7 +40,7 @@ final class SteadyLeader {
         this.clock = clock;
         applies = HARMLESS.containsAll(scenario.faults());
         maySleep = QuietGroup.exists(scenario.seed()) || Shards.exist(scenario.seed());
-        mayHandOver = LogLimits.of(scenario).isDiskSmall() && SimulatedMember.maySlowDown(scenario);
+        mayHandOver = LogLimits.of(scenario).isDiskSmall() && SeedTuning.maySlowDown(scenario);
         electionTimeoutNanos = scenario.electionTimeout().toNanos();
     }
 

@@ -29,7 +29,7 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
     /** What a crash would leave of {@code seat} now; empty if that has no log. */
     static Optional<Survivor> of(Seat seat, Scenario scenario) {
         MemoryDisk disk = seat.disk().afterCrash();
-        return SimulatedMember.durable(scenario, seat.id(), disk.copy())
+        return MemberFiles.durable(scenario, seat.id(), disk.copy())
                 .filter(log -> log.last().index() > 0)
                 .map(log -> new Survivor(seat.id(), seat.founders(), disk,
                         seat.backend().afterCrash(), seat.origin(), log));
@@ -49,9 +49,9 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
     MvccStore wholeState(Marks marks) throws IOException {
         MvccStore store = durableState();
         WholeLog check = new WholeLog(log);
-        long uncommittedCount = SimulatedMember.stopped(id, disk.copy())
-                .applyWholeLog(SimulatedMember.GROUP,
-                        new WatchedMachine(id, SimulatedMember.applier(store, founders), check,
+        long uncommittedCount = MemberFiles.stopped(id, disk.copy())
+                .applyWholeLog(MemberFiles.GROUP,
+                        new WatchedMachine(id, MemberFiles.applier(store, founders), check,
                                 WatchedMachine.Habits.NONE))
                 .uncommittedCount();
         check.end(id);
@@ -66,7 +66,7 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
      * may crash during the operation, which then starts over.
      */
     void force(Seat seat, World world, Chance chance) throws IOException {
-        WalConfig wal = SimulatedMember.wal(world.scenario());
+        WalConfig wal = MemberFiles.wal(world.scenario());
         MemoryDisk forced = disk.copy();
         MemoryBackend state = backend.afterCrash();
         for (int crashes = chance.between(0, CRASHES_MAX); crashes > 0; crashes--) {
@@ -89,8 +89,8 @@ record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBackend b
     }
 
     private void force(MemoryDisk forced, MemoryBackend state, WalConfig wal) throws IOException {
-        StoppedHost host = SimulatedMember.stopped(id, forced);
-        long unused = host.makeSoleVoter(wal, SimulatedMember.GROUP,
-                SimulatedMember.applier(MvccStore.open(state), founders), () -> {});
+        StoppedHost host = MemberFiles.stopped(id, forced);
+        long unused = host.makeSoleVoter(wal, MemberFiles.GROUP,
+                MemberFiles.applier(MvccStore.open(state), founders), () -> {});
     }
 }

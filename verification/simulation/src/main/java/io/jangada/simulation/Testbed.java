@@ -68,7 +68,7 @@ final class Testbed {
     }
 
     RaftHostBuilder builder(long id, Network network) {
-        return RaftHost.builder(OperatedCluster.CLUSTER_ID, id, SimulatedMember.DIRECTORY)
+        return RaftHost.builder(OperatedCluster.CLUSTER_ID, id, MemberFiles.DIRECTORY)
                 .random(chance.generator())
                 .network(network);
     }

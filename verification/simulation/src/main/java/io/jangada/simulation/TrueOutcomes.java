@@ -2,8 +2,10 @@
 package io.jangada.simulation;
 
 import com.google.protobuf.MessageLite;
+import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.checker.history.History;
 import io.jangada.checker.history.Operation;
+import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.error.EtcdError;
@@ -11,8 +13,10 @@ import io.jangada.simulation.internal.client.Recorder;
 import io.jangada.simulation.wire.EtcdWords;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Adds the true outcomes of requests whose clients got no answer. The simulator knows them from the
@@ -25,6 +29,8 @@ final class TrueOutcomes {
     private final Map<Long, Response> outcomes = new HashMap<>();
     /** For each operation without an answer, the number of its proposal. */
     private final Map<Integer, Long> untold = new HashMap<>();
+    /** The entry of a large deletion returns no key-values. Its member reads them from the history instead. */
+    private final Set<Long> withoutPrevKvs = new HashSet<>();
     private long lastNumber;
 
     /** Returns the number for a new proposal; never 0. */
@@ -32,8 +38,15 @@ final class TrueOutcomes {
         return ++lastNumber;
     }
 
+    boolean isApplied(long number) {
+        return outcomes.containsKey(number);
+    }
+
     /** Records that the cluster applied the proposal {@code number}. */
-    void applied(long number, ApplyResult result) {
+    void applied(long number, InternalRaftRequest entry, ApplyResult result) {
+        if (entry.hasDeleteRange() && !entry.getDeleteRange().getPrevKv()) {
+            withoutPrevKvs.add(number);
+        }
         outcomes.put(number, switch (result) {
             case ApplyResult.Done(MessageLite response, long revision) ->
                 EtcdWords.response(response, revision);
@@ -59,9 +72,15 @@ final class TrueOutcomes {
             operations.add(number == null
                     ? each
                     : new Operation(each.id(), each.client(), each.callNanos(), nowNanos,
-                            each.request(), outcomes.getOrDefault(number,
+                            proposed(each.request(), number), outcomes.getOrDefault(number,
                                     new Response.Refused(Response.Reason.OTHER))));
         }
         return new History(told.initial(), told.omitted(), operations, told.watches());
+    }
+
+    private Request proposed(Request request, long number) {
+        return request instanceof Request.DeleteRange deletion && withoutPrevKvs.contains(number)
+                ? new Request.DeleteRange(deletion.range(), false)
+                : request;
     }
 }

@@ -4,6 +4,7 @@ package io.jangada.simulation;
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.checker.history.Request;
+import io.jangada.simulation.wire.EtcdWords;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -24,7 +25,7 @@ final class Unknowns {
     void ended(Request request) {
         marks.see(Marks.Point.UNKNOWN);
         if (request instanceof Request.Put put) {
-            ByteString value = Translation.bytes(put.value());
+            ByteString value = EtcdWords.bytes(put.value());
             if (applied.contains(value)) {
                 marks.see(Marks.Point.UNKNOWN_BUT_APPLIED);
             } else {

@@ -40,12 +40,12 @@ final class Witnesses {
 
     /** Whether the disk of {@code seat} itself tells of a loss, so that it needs no witness. */
     static boolean isLossStored(Seat seat) {
-        return recordShows(seat, stored -> MemberRecord.hasLossIn(SimulatedMember.GROUP, stored));
+        return recordShows(seat, stored -> MemberRecord.hasLossIn(MemberFiles.GROUP, stored));
     }
 
     private static boolean recordShows(Seat seat, Predicate<Bytes> fact) {
         try (SlotFile file = SlotFile.open(seat.disk().afterCrash(),
-                SimulatedMember.LOG.resolve(MemberRecord.FILE), MemberRecord.VERSION,
+                MemberFiles.LOG.resolve(MemberRecord.FILE), MemberRecord.VERSION,
                 MemberRecord.SLOT_BYTES)) {
             return file.content().filter(fact).isPresent();
         } catch (IOException unreadable) {

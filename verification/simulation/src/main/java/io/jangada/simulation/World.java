@@ -4,24 +4,17 @@ package io.jangada.simulation;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.NewerVersionException;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.VirtualEventLoops;
-import io.jangada.server.config.ConfigException;
-import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.services.origin.Origin;
-import io.jangada.wal.disk.DiskCrashedException;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -30,8 +23,7 @@ import java.util.function.Consumer;
  * The simulated environment of a cluster: machines, links and time, and the faults that can hit
  * them.
  */
-final class World implements SimulatedMember.Ends, MemberView {
-    private static final String DAMAGED_SUFFIX = ".damaged";
+final class World implements MemberView {
     /**
      * The maximum delay of a task after its due time. A random delay decides the order of tasks.
      */
@@ -41,7 +33,6 @@ final class World implements SimulatedMember.Ends, MemberView {
     static final Duration LONG = Duration.ofSeconds(8);
     private static final Duration LOOK = Duration.ofMillis(20);
     private static final Duration COUNT = Duration.ofMillis(200);
-    private static final Duration AFTER_A_STOP = Duration.ofMillis(500);
 
     private final Scenario scenario;
     private final VirtualEventLoops loops;
@@ -62,16 +53,14 @@ final class World implements SimulatedMember.Ends, MemberView {
     private final Unknowns unknowns;
     private final TrueOutcomes trueOutcomes = new TrueOutcomes();
     private final EventLoop loop;
-    private final SimulatedMember.Parts parts;
+    private final Supervisor supervisor;
     private final Chance machines;
-    private final SplittableRandom identities;
     private final Map<Long, Seat> seats = new TreeMap<>();
-    private Consumer<SimulatedMember> leads = member -> {};
-    private Consumer<SimulatedMember> joint = member -> {};
+    private Consumer<ServerProcess> leads = member -> {};
+    private Consumer<ServerProcess> joint = member -> {};
     private Duration forces = Duration.ZERO;
     private long slow;
-    /** Whether a process is starting. No time may pass then, because other tasks would take its machine for one without a process. */
-    private boolean isStarting;
+    private long endedCommitMax;
 
     /** Creates the world of a run's first cluster, without machines. */
     World(Scenario scenario, VirtualEventLoops loops, Trace trace) {
@@ -97,14 +86,12 @@ final class World implements SimulatedMember.Ends, MemberView {
         unknowns = new Unknowns(trace.marks());
         loop = loops.loop("world", World::rethrow);
         machines = Chance.of(scenario.seed(), "machines");
-        identities = Chance.of(scenario.seed(), "identities").generator();
         shards = new Shards(this);
         idleSpells = new IdleSpells(this);
         wires = new Wires(loop, loops.clock(), scenario,
                 group -> shards.find(group).map(Shard::invariants).orElse(invariants), flags,
                 trace);
-        parts = new SimulatedMember.Parts(scenario, config(), loops, wires, invariants,
-                memory, flags, trace, shards, this);
+        supervisor = new Supervisor(this);
         later(LOOK, this::lookForCrashes);
         later(COUNT, this::countBytes);
     }
@@ -153,8 +140,7 @@ final class World implements SimulatedMember.Ends, MemberView {
             invariants.look(seat.id());
             if (seat.disk().isCrashed()) {
                 trace.tell("member " + seat.id() + " has crashed");
-                fall(seat);
-                later(Duration.ofMillis(machines.between(1, 2_000)), () -> start(seat));
+                supervisor.restart(seat);
             }
         }
         later(LOOK, this::lookForCrashes);
@@ -163,9 +149,9 @@ final class World implements SimulatedMember.Ends, MemberView {
     /** Checks that each process keeps its limits for memory and disk space, and catches up with the leader. */
     private void countBytes() {
         shards.all().forEach(Shard::look);
-        Optional<SimulatedMember> leader = leader();
+        Optional<ServerProcess> leader = leader();
         for (Seat seat : running()) {
-            SimulatedMember process = seat.process().orElseThrow();
+            ServerProcess process = seat.process().orElseThrow();
             invariants.keep(() -> {
                 HeldEntries.check(process, logLimits);
                 checkSpace(seat, process);
@@ -176,19 +162,11 @@ final class World implements SimulatedMember.Ends, MemberView {
         later(COUNT, this::countBytes);
     }
 
-    private static void checkSpace(Seat seat, SimulatedMember process) {
+    private static void checkSpace(Seat seat, ServerProcess process) {
         try {
             process.space().check(process, seat.disk().copy());
         } catch (IOException unreadable) {
             // The next start checks whether a fault has made the log unreadable.
-        }
-    }
-
-    private static ServerConfig config() {
-        try {
-            return ServerConfig.builder("simulated", Path.of("/unused")).build();
-        } catch (ConfigException impossible) {
-            throw new IllegalStateException(impossible);
         }
     }
 
@@ -288,8 +266,8 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     /** The running processes. */
-    List<SimulatedMember> processes() {
-        List<SimulatedMember> processes = new ArrayList<>(seats.size());
+    List<ServerProcess> processes() {
+        List<ServerProcess> processes = new ArrayList<>(seats.size());
         for (Seat seat : running()) {
             processes.add(seat.process().orElseThrow());
         }
@@ -297,11 +275,11 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     /** Returns the process that leads in the highest term, if there is a leader. */
-    Optional<SimulatedMember> leader() {
-        SimulatedMember best = null;
+    Optional<ServerProcess> leader() {
+        ServerProcess best = null;
         long term = 0;
         for (Seat seat : running()) {
-            SimulatedMember process = seat.process().orElseThrow();
+            ServerProcess process = seat.process().orElseThrow();
             RaftStatus status = process.node().status();
             if (status.isLeader() && !status.stopped() && status.term() > term) {
                 best = process;
@@ -330,75 +308,36 @@ final class World implements SimulatedMember.Ends, MemberView {
      * Starts the process. If it crashes during the start or refuses to start, tries again later.
      */
     void start(Seat seat) {
-        if (seat.isRetired() || seat.process().isPresent()) {
-            return;
-        }
+        supervisor.start(seat);
+    }
+
+    /** Connects the machine and its disk to the faults. A restored member draws {@code number} at its first start. */
+    void powerOn(Seat seat, long number) {
         wires.beginning(seat.id());
         if (!oldMembers.isEmpty()) {
-            seat.origin(seat.origin().entered(seat.id(), identities.nextLong()));
+            seat.origin(seat.origin().entered(seat.id(), number));
             seats.keySet().stream().filter(other -> other != seat.id())
                     .forEach(other -> wires.awaitHandshakes(seat.id(), other));
         }
         seat.disk().beforeForces(() -> force(seat));
         seat.disk().faults(diskCalls.of(seat));
-        try {
-            SimulatedMember.durable(scenario, seat.id(), seat.disk().copy()).ifPresentOrElse(
-                    found -> invariants.recovered(seat.id(), found),
-                    () -> invariants.unreadable(seat.id()));
-            invariants.keep(() -> seat.quietGroup().check(seat.disk().copy()));
-            shards.on(seat.id()).forEach(shard -> shard.checkDisk(seat));
-            invariants.began(seat.id(), seat.rate());
-            seat.process(newProcess(seat));
-            trace.tell("member " + seat.id() + " starts");
-            if (isSetAside(seat)) {
-                marks().see(Marks.Point.LOG_SET_ASIDE);
-            }
-        } catch (DiskCrashedException crashed) {
-            trace.tell("member " + seat.id() + " crashes while it starts");
-            marks().see(Marks.Point.CRASH_WHILE_STARTING);
-            fall(seat);
-            later(Duration.ofMillis(machines.between(1, 1_000)), () -> start(seat));
-        } catch (NewerVersionException newer) {
-            upgradeAgain(seat, newer);
-            fall(seat);
-            later(Duration.ofMillis(machines.between(100, 1_000)), () -> start(seat));
-        } catch (IOException refused) {
-            trace.tell("member " + seat.id() + " does not start: " + refused.getMessage());
-            marks().see(Marks.Point.START_REFUSED);
-            fall(seat);
-            if (isRecovering(seat)) {
-                if (!seat.isRecovering()) {
-                    seat.recoversAt(invariants.appliedMax());
-                }
-                seat.wipe();
-                forgot(seat, false);
-                // The old disk may have recorded a lost run that these copies still know (ADR 5).
-                present().forEach(Seat::dropCopies);
-            }
-            later(Duration.ofMillis(machines.between(100, 1_000)), () -> start(seat));
-        }
     }
 
-    private SimulatedMember newProcess(Seat seat) throws IOException {
-        isStarting = true;
-        try {
-            return SimulatedMember.start(parts, seat, identities.split());
-        } finally {
-            isStarting = false;
+    /** Gives a new disk to a member that cannot start on its damaged one. */
+    void replaceDisk(Seat seat) {
+        if (!seat.isRecovering()) {
+            seat.recoversAt(invariants.appliedMax());
         }
+        seat.wipe();
+        forgot(seat, false);
+        // The old disk may have recorded a lost run that these copies still know (ADR 5).
+        present().forEach(Seat::dropCopies);
     }
 
-    /**
-     * Upgrades a member whose program is too old for the cluster's version. That failure is a violation unless the member has
-     * gone back to an older program, or has never served (ADR 13).
-     */
-    private void upgradeAgain(Seat seat, NewerVersionException newer) {
-        if (!seat.wentBack() && memory().isPublished(seat.id())) {
-            throw invariants.unexpected(seat.id(), newer);
-        }
-        trace.tell("member " + seat.id() + " went back too late: " + newer.getMessage());
-        marks().see(Marks.Point.WENT_BACK_TOO_LATE);
-        seat.upgrade();
+    /** The highest index that any process has known to be committed. */
+    long commitMax() {
+        return processes().stream().mapToLong(process -> process.node().status().commit())
+                .reduce(endedCommitMax, Math::max);
     }
 
     @Override
@@ -415,7 +354,7 @@ final class World implements SimulatedMember.Ends, MemberView {
 
     @Override
     public Optional<DurableLog> afterCrash(long member) {
-        return afterCrash(member, SimulatedMember.GROUP);
+        return afterCrash(member, MemberFiles.GROUP);
     }
 
     /** As {@link #afterCrash(long)}, for any group. */
@@ -424,7 +363,7 @@ final class World implements SimulatedMember.Ends, MemberView {
         if (seat == null || seat.isRecovering()) {
             return Optional.empty();
         }
-        Optional<DurableLog> left = SimulatedMember.durable(scenario, member,
+        Optional<DurableLog> left = MemberFiles.durable(scenario, member,
                 seat.disk().afterCrash(), group);
         if (left.isEmpty()) {
             throw new Violation("what is acknowledged survives a crash",
@@ -459,11 +398,11 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     private void force(Seat seat) {
-        if (isStarting || shards.isReconciling()) {
+        if (supervisor.isStarting() || shards.isReconciling()) {
             return;
         }
         if (slow == seat.id() && !forces.isZero() && loops.current().startsWith("wal-")) {
-            Optional<SimulatedMember> waits = seat.process();
+            Optional<ServerProcess> waits = seat.process();
             loops.runFor(forces);
             if (waits.isPresent() && !waits.equals(seat.process())) {
                 throw new ProcessEnded();
@@ -518,11 +457,6 @@ final class World implements SimulatedMember.Ends, MemberView {
         later(machines.span(SHORT, LONG), () -> start(seat));
     }
 
-    private void fall(Seat seat) {
-        end(seat);
-        seat.disk().restart(Tear.random(identities.split()));
-    }
-
     /** Kills the process. The machine keeps running. */
     void kill(Seat seat) {
         trace.tell("member " + seat.id() + " is killed");
@@ -531,66 +465,23 @@ final class World implements SimulatedMember.Ends, MemberView {
         seat.disk().restartProcess();
     }
 
-    private void end(Seat seat) {
+    /** Ends the process at once, if there is one. */
+    void end(Seat seat) {
+        endedCommitMax = commitMax();
         seat.process().ifPresent(process -> {
             process.loops().end();
+            process.port().abandon();
             wires.ended(seat.id(), !seat.disk().isCrashed());
         });
         shards.all().forEach(shard -> shard.ended(seat.id()));
         seat.ended();
     }
 
-    @Override
-    public void stopped(SimulatedMember member, Optional<Throwable> failure) {
-        failure.ifPresent(why -> {
-            Seat seat = seats.get(member.id());
-            if (why instanceof NewerVersionException newer && seat != null) {
-                upgradeAgain(seat, newer);
-            } else if (isOfTheDisk(why)) {
-                marks().see(isCrash(why)
-                        ? Marks.Point.CRASH_IN_A_WRITE
-                        : Marks.Point.DISK_ENDS_A_MEMBER);
-            } else if (seat != null && LateFounders.wasRemoved(member.id(), why,
-                    processes().stream().map(other -> other.node().status()))) {
-                trace.tell("member " + seat.id() + " begins too late: it was removed");
-                seat.retire();
-            } else {
-                throw invariants.unexpected(member.id(), why);
-            }
-        });
-        later(AFTER_A_STOP, () -> {
-            Seat seat = seats.get(member.id());
-            if (seat != null && seat.process().filter(member::equals).isPresent()) {
-                fall(seat);
-                later(Duration.ofMillis(machines.between(1, 2_000)), () -> start(seat));
-            }
-        });
-    }
-
-    private static boolean isCrash(Throwable failure) {
-        return failure instanceof DiskCrashedException
-                || failure.getCause() instanceof DiskCrashedException;
-    }
-
-    private static boolean isSetAside(Seat seat) throws IOException {
-        return seat.disk().list(SimulatedMember.DIRECTORY.resolve("wal")).stream()
-                .anyMatch(name -> name.endsWith(DAMAGED_SUFFIX));
-    }
-
-    private static boolean isOfTheDisk(Throwable failure) {
-        for (Throwable why = failure; why != null; why = why.getCause()) {
-            if (why instanceof IOException || why instanceof UncheckedIOException) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /**
      * Ends every process that is not in {@code members}. Such a process was removed without knowing it, or never became a
      * member.
      */
-    void retireAllBut(List<SimulatedMember> members) {
+    void retireAllBut(List<ServerProcess> members) {
         for (Seat seat : running()) {
             if (!members.contains(seat.process().orElseThrow())) {
                 end(seat);
@@ -600,36 +491,23 @@ final class World implements SimulatedMember.Ends, MemberView {
     }
 
     /** Calls {@code of} for each process that becomes leader. */
-    void whenLeads(Consumer<SimulatedMember> of) {
+    void whenLeads(Consumer<ServerProcess> of) {
         leads = of;
     }
 
-    @Override
-    public void leads(SimulatedMember member) {
+    void leads(ServerProcess member) {
         leads.accept(member);
     }
 
     /** Calls {@code of} for each leader whose configuration becomes joint. */
-    void whenJoint(Consumer<SimulatedMember> of) {
+    void whenJoint(Consumer<ServerProcess> of) {
         joint = of;
     }
 
-    @Override
-    public void joint(SimulatedMember member) {
+    void joint(ServerProcess member) {
         if (member.node().status().isLeader()) {
             joint.accept(member);
         }
     }
 
-    @Override
-    public void removed(SimulatedMember member) {
-        later(AFTER_A_STOP, () -> {
-            Seat seat = seats.get(member.id());
-            if (seat != null && seat.process().filter(member::equals).isPresent()) {
-                trace.tell("member " + member.id() + " is gone for good");
-                end(seat);
-                seat.retire();
-            }
-        });
-    }
 }

@@ -46,7 +46,7 @@ final class Fleet {
     private static final double DRIFT_MAX = 1e-4;
     private static final int LOOKS_MAX = 600;
     /** Small files, because the disks are in the heap. */
-    private static final WalConfig WAL = new WalConfig(1 << 20, SimulatedMember.RECORD_BYTES_MAX,
+    private static final WalConfig WAL = new WalConfig(1 << 20, MemberFiles.RECORD_BYTES_MAX,
             1 << 18);
 
     private record Host(MemberLoops loops, RaftHost host, Map<Long, RaftNode<ApplyResult>> nodes) {}
@@ -84,7 +84,7 @@ final class Fleet {
             loops.find("wal-").filter(EventLoop::inLoop)
                     .ifPresent(wal -> wal.spend(FORCE.toNanos()));
         });
-        RaftHost host = RaftHost.builder(1, id, SimulatedMember.DIRECTORY).disk(disk).wal(WAL)
+        RaftHost host = RaftHost.builder(1, id, MemberFiles.DIRECTORY).disk(disk).wal(WAL)
                 .network(counted(hub.join(id, wires))).loops(loops).random(random.split()).open();
         running.put(id, new Host(loops, host, new TreeMap<>()));
     }
@@ -124,7 +124,7 @@ final class Fleet {
         Host host = host(id);
         host.nodes().put(group,
                 host.host().start(GroupConfig.builder(group, GroupStart.NEW, members)
-                        .limits(SimulatedMember.LIMITS).build(),
+                        .limits(SeedTuning.LIMITS).build(),
                         new MemoryStateMachine<>(new Counter())));
     }
 

@@ -74,15 +74,13 @@ final class Hunt {
 
     private String hunted(PlantedBug bug) {
         long begunNanos = System.nanoTime();
-        boolean isRepair = bug.firstSeed() == RepairRun.ALONE_SEED;
-        long runs = isRepair ? REPAIR_RUNS_PER_SEED * seeds : seeds;
-        boolean isAlone = isRepair || bug.firstSeed() == ServerRun.ALONE_SEED;
-        long step = isAlone || bug.firstSeed() == 1 ? 1 : Shards.SEED_STEP;
+        Simulation.Part part = bug.runs().part();
+        long runs = part == Simulation.Part.REPAIRS ? REPAIR_RUNS_PER_SEED * seeds : seeds;
         for (long run = 0; run < runs; run++) {
-            long seed = bug.firstSeed() + run * step;
+            long seed = bug.runs().firstSeed() + run * bug.runs().seedStep();
             Scenario chosen = Scenario.of(seed, EnumSet.allOf(Fault.class), span);
             Scenario scenario = bug.faults().isEmpty() ? chosen : chosen.withFaults(bug.faults());
-            if (Simulation.run(scenario) instanceof Verdict.Broken broken) {
+            if (Simulation.run(scenario, EnumSet.of(part)) instanceof Verdict.Broken broken) {
                 return "killed\t" + seed + "\t" + seconds(begunNanos) + "\t"
                         + oneLine(broken.what());
             }

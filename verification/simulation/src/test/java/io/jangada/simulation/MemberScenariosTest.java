@@ -60,7 +60,7 @@ class MemberScenariosTest {
         Testbed bed = new Testbed(1, "addresses", new Trace(() -> 0));
         Network network = bed.network(1);
         AddressBook book = new AddressBook(1, network,
-                AddressFile.ofHost(new MemoryDisk(), SimulatedMember.DIRECTORY), Runnable::run);
+                AddressFile.ofHost(new MemoryDisk(), MemberFiles.DIRECTORY), Runnable::run);
         Peers peers = new Peers(1, network, book, bed.time.clock());
         peers.answered(1, second.addresses().getFirst());
         peers.configure(1, List.of(Testbed.member(1)));
@@ -150,12 +150,12 @@ class MemberScenariosTest {
         run(3, world -> {
             world.begin();
             await(world, "a member leads", () -> world.leader().isPresent());
-            SimulatedMember old = world.leader().orElseThrow();
+            ServerProcess old = world.leader().orElseThrow();
             grant(world, 1);
             await(world, "all have the lease",
                     () -> world.processes().stream().allMatch(member -> leaseCount(member) == 1));
             world.processes().stream().filter(member -> member.id() != old.id())
-                    .map(SimulatedMember::loops)
+                    .map(ServerProcess::loops)
                     .forEach(loops -> loops.pause(loops.find("apply").orElseThrow()));
             grant(world, 2);
 
@@ -165,7 +165,7 @@ class MemberScenariosTest {
             world.processes().forEach(member -> member.loops().wake());
             world.runUntil(() -> false, Duration.ofSeconds(1));
 
-            SimulatedMember next = world.leader().orElseThrow();
+            ServerProcess next = world.leader().orElseThrow();
             assertThat(leaseCount(next)).as("leases after the backlog").isEqualTo(2);
             await(world, "both leases expire", () -> leaseCount(next) == 0);
         });
@@ -177,7 +177,7 @@ class MemberScenariosTest {
                 .isInstanceOf(ApplyResult.Done.class);
     }
 
-    private static int leaseCount(SimulatedMember member) {
+    private static int leaseCount(ServerProcess member) {
         try (ReadView view = member.store().view()) {
             return view.leases().size();
         }

@@ -3,6 +3,7 @@ package io.jangada.simulation;
 
 import static java.util.Comparator.comparingInt;
 
+import io.jangada.simulation.Simulation.Part;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,23 +20,27 @@ import java.util.stream.IntStream;
  *
  * @param what the patch's first line, which says what is broken
  * @param faults the faults with which {@link Hunt} runs every seed; empty if each seed chooses its own
- * @param firstSeed 1 if {@link Hunt} runs all seeds; otherwise the first of those that the line {@code Groups:} names
+ * @param runs the runs that {@link Hunt} tries, as the line {@code Groups:} names them
  * @param scenario the test that {@link Regressions} runs, as {@code Class.method}; empty if the patch names none
  */
-record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, String scenario,
+record PlantedBug(String name, String what, Set<Fault> faults, Runs runs, String scenario,
         List<Change> changes) {
 
     private static final String SUFFIX = ".patch";
     private static final String FAULTS = "Faults: ";
-    private static final String MANY_GROUPS = "Groups: many";
-    private static final String OPERATED = "Groups: operated";
-    private static final String OF_A_PROGRAM = "Groups: of a program";
-    private static final String OLD = "Groups: old";
-    private static final String REPAIRED = "Groups: repaired";
-    private static final String OF_SERVERS = "Groups: of whole servers";
+    private static final Runs USUAL_RUNS = new Runs(Part.WORLD, 1, 1);
+    private static final Map<String, Runs> RUNS_BY_LINE = Map.of(
+            "Groups: many", new Runs(Part.WORLD, Shards.FIRST_SEED, Shards.SEED_STEP),
+            "Groups: of a program", new Runs(Part.PROGRAM, ProgramRun.FIRST_SEED, Shards.SEED_STEP),
+            "Groups: operated", new Runs(Part.OPERATOR, Operator.FIRST_SEED, Shards.SEED_STEP),
+            "Groups: old", new Runs(Part.LONG_RUN, LongRun.FIRST_SEED, Shards.SEED_STEP),
+            "Groups: repaired", new Runs(Part.REPAIRS, RepairRun.ALONE_SEED, 1),
+            "Groups: of whole servers", new Runs(Part.SERVERS, ServerRun.ALONE_SEED, 1));
     private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";
     private static final String CHANGE = "@@ -";
+
+    record Runs(Part part, long firstSeed, long seedStep) {}
 
     /** One hunk. It replaces the occurrence of {@code before} that is nearest to {@code line}. */
     record Change(Path file, int line, List<String> before, List<String> after) {
@@ -99,25 +104,11 @@ record PlantedBug(String name, String what, Set<Fault> faults, long firstSeed, S
         }
         String name = patch.getFileName().toString();
         return new PlantedBug(name.substring(0, name.length() - SUFFIX.length()), lines.getFirst(),
-                faults, firstSeed(lines), scenario, changes);
+                faults, runs(lines), scenario, changes);
     }
 
-    private static long firstSeed(List<String> lines) {
-        if (lines.contains(OF_A_PROGRAM)) {
-            return ProgramRun.FIRST_SEED;
-        }
-        if (lines.contains(REPAIRED)) {
-            return RepairRun.ALONE_SEED;
-        }
-        if (lines.contains(OF_SERVERS)) {
-            return ServerRun.ALONE_SEED;
-        }
-        if (lines.contains(OLD)) {
-            return LongRun.FIRST_SEED;
-        }
-        if (lines.contains(OPERATED)) {
-            return Operator.FIRST_SEED;
-        }
-        return lines.contains(MANY_GROUPS) ? Shards.FIRST_SEED : 1;
+    private static Runs runs(List<String> lines) {
+        return lines.stream().filter(RUNS_BY_LINE::containsKey).findFirst().map(RUNS_BY_LINE::get)
+                .orElse(USUAL_RUNS);
     }
 }

@@ -42,7 +42,7 @@ final class ScriptedCluster {
     private static final Duration LATENCY = Duration.ofMillis(1);
     private static final Duration LATENCY_DELAYED = Duration.ofMillis(10);
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
-    private static final WalConfig WAL = new WalConfig(1 << 15, SimulatedMember.RECORD_BYTES_MAX,
+    private static final WalConfig WAL = new WalConfig(1 << 15, MemberFiles.RECORD_BYTES_MAX,
             1 << 15);
 
     private record Running(MemoryDisk disk, MemberLoops loops, RaftHost host, RaftNode<String> node,
@@ -81,11 +81,11 @@ final class ScriptedCluster {
 
     private void start(long id, MemoryDisk disk) throws IOException {
         MemberLoops loops = new MemberLoops(time, Long.toString(id), 1);
-        RaftHost host = RaftHost.builder(1, id, SimulatedMember.DIRECTORY).disk(disk).wal(WAL)
+        RaftHost host = RaftHost.builder(1, id, MemberFiles.DIRECTORY).disk(disk).wal(WAL)
                 .logDiskBytesMax(logLimits.diskBytes())
                 .network(hub.join(id, wires)).loops(loops).random(random.split()).open();
         GroupConfig group = GroupConfig.builder(1, GroupStart.NEW, members)
-                .limits(SimulatedMember.LIMITS.withLogBytesMax(logLimits.memoryBytes())).build();
+                .limits(SeedTuning.LIMITS.withLogBytesMax(logLimits.memoryBytes())).build();
         Text state = new Text();
         running.put(id, new Running(disk, loops, host,
                 host.start(group, new MemoryStateMachine<>(state)), state));

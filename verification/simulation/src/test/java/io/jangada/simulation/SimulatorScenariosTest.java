@@ -64,7 +64,7 @@ import org.junit.jupiter.api.Test;
  * As for {@link MemberScenariosTest}, a patch in {@code src/regressions} puts each bug back.
  */
 class SimulatorScenariosTest {
-    private static final Path SEGMENT = SimulatedMember.LOG.resolve("0000000000000001.wal");
+    private static final Path SEGMENT = MemberFiles.LOG.resolve("0000000000000001.wal");
 
     /**
      * One fault makes the calls to a disk fail, and other faults damage a file of that disk. The failing calls are meant for
@@ -73,7 +73,7 @@ class SimulatorScenariosTest {
     @Test
     void damagesADiskWhoseCallsFail() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        disk.createDirectories(SimulatedMember.LOG);
+        disk.createDirectories(MemberFiles.LOG);
         try (DiskFile file = disk.create(SEGMENT)) {
             file.write(Bytes.utf8("the records of a log").asByteBuffer(), 0);
         }
@@ -122,7 +122,7 @@ class SimulatorScenariosTest {
 
             world.start(first);
             await(world, "member 1 runs", () -> first.process().isPresent());
-            SimulatedMember member = first.process().orElseThrow();
+            ServerProcess member = first.process().orElseThrow();
             member.loops().pause(member.loops().find("apply").orElseThrow());
             await(world, "member 1 may vote", () -> member.node().status().votes());
 
@@ -149,7 +149,7 @@ class SimulatorScenariosTest {
 
             world.start(only);
 
-            assertThat(only.disk().list(SimulatedMember.LOG))
+            assertThat(only.disk().list(MemberFiles.LOG))
                     .noneMatch(name -> name.endsWith(".damaged"));
             assertThat(only.process()).isEmpty();
         });
@@ -309,7 +309,7 @@ class SimulatorScenariosTest {
             world.forcesTake(1, Duration.ofSeconds(1));
             world.later(World.SHORT, () -> world.start(seat));
 
-            SimulatedMember first = start(world, 1).process().orElseThrow();
+            ServerProcess first = start(world, 1).process().orElseThrow();
             world.runUntil(() -> false, World.SHORT.multipliedBy(2));
 
             assertThat(seat.process()).containsSame(first);
@@ -457,7 +457,7 @@ class SimulatorScenariosTest {
      */
     @Test
     void acceptsAHandOverOnlyWithASlowStateMachineAndASmallLog() {
-        Predicate<Scenario> slow = SimulatedMember::maySlowDown;
+        Predicate<Scenario> slow = SeedTuning::maySlowDown;
         Predicate<Scenario> small = scenario -> LogLimits.of(scenario).isDiskSmall();
         List<Message> handOver = List.of(new Message.TimeoutNow(1, 2, 2));
 

@@ -104,7 +104,9 @@ final class OpenData {
         RaftNode<ApplyResult> node = host
                 .start(tuning.group(GroupSettings.of(config, peerUrls, rebuild.step())).build(),
                         tuning.machine(machine));
-        GroupInternals.of(node).makeRemovalsFinal(); // ClusterChanges adds no removed ID.
+        if (tuning.isOnlyGroup()) {
+            GroupInternals.of(node).makeRemovalsFinal(); // ClusterChanges adds no removed ID.
+        }
         room.attach(node);
         return node;
     }

@@ -25,6 +25,11 @@ public interface Tuning {
         return bytes;
     }
 
+    /** Whether the member's group is the only one that its host shares with other hosts. */
+    default boolean isOnlyGroup() {
+        return true;
+    }
+
     /** The settings with which the host opens. */
     default RaftHostBuilder host(RaftHostBuilder host) {
         return host;

@@ -2,11 +2,14 @@
 package io.jangada.simulation.internal.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.simulation.internal.Stage;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2Error;
@@ -19,7 +22,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** A client's HTTP/2 connection. Calls get its frames in later tasks, since Netty would catch the exceptions of their checks. */
-final class Connection extends Http2FrameAdapter {
+public final class Connection extends Http2FrameAdapter {
     /** The server has certainly not seen the call (RFC 9113, 8.7). */
     static final Status UNPROCESSED = Status.UNAVAILABLE.withDescription("the stream was refused");
     /** As in grpc-go, an unread stream does not hold up the others. */
@@ -31,7 +34,8 @@ final class Connection extends Http2FrameAdapter {
     private final TreeMap<Integer, Call<?, ?>> calls = new TreeMap<>();
     private boolean hasSettings;
 
-    Connection(Stage stage, Channel channel, int streamWindowBytes) {
+    /** Speaks HTTP/2 on {@code channel}. */
+    public Connection(Stage stage, Channel channel, int streamWindowBytes) {
         this.stage = stage;
         codec = new Http2ConnectionHandlerBuilder().server(false).frameListener(this)
                 .initialSettings(new Http2Settings().initialWindowSize(streamWindowBytes)).build();
@@ -41,7 +45,13 @@ final class Connection extends Http2FrameAdapter {
         context.flush();
     }
 
-    boolean isOver() {
+    /** Begins a call without metadata. */
+    public <Q extends Message, R> Call<Q, R> open(MethodDescriptor<Q, R> method) {
+        return new Call<>(this, method, new DefaultHttp2Headers());
+    }
+
+    /** Whether the connection takes no more calls. */
+    public boolean isOver() {
         return !context.channel().isOpen() || codec.connection().goAwayReceived();
     }
 

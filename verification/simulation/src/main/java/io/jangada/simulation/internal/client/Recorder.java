@@ -2,8 +2,6 @@
 package io.jangada.simulation.internal.client;
 
 import com.google.protobuf.Message;
-import io.jangada.api.etcd.KVGrpc;
-import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.checker.history.Event;
 import io.jangada.checker.history.HistoryBuilder;
@@ -32,29 +30,14 @@ public final class Recorder {
     /** Sends {@code request} once. */
     public void send(Client client, Request request, Consumer<Response> then) {
         long callNanos = stage.nanos();
-        Consumer<Reply<? extends Message>> record = reply -> {
+        if (request instanceof Request.LeaseGrant grant) {
+            allow(new Request.LeaseRevoke(grant.lease())); // Its expiry.
+        }
+        ApiRequest.of(request).send(client, reply -> {
             Response response = response(reply);
             add(client, callNanos, request, response);
             then.accept(response);
-        };
-        switch (request) {
-            case Request.Put put -> client.call(KVGrpc.getPutMethod(), EtcdWords.put(put), record);
-            case Request.Range range ->
-                client.call(KVGrpc.getRangeMethod(), EtcdWords.range(range), record);
-            case Request.DeleteRange delete ->
-                client.call(KVGrpc.getDeleteRangeMethod(), EtcdWords.delete(delete), record);
-            case Request.Txn txn -> client.call(KVGrpc.getTxnMethod(), EtcdWords.txn(txn), record);
-            case Request.Compact compact ->
-                client.call(KVGrpc.getCompactMethod(), EtcdWords.compact(compact), record);
-            case Request.LeaseRevoke revoke ->
-                client.call(LeaseGrpc.getLeaseRevokeMethod(), EtcdWords.revoke(revoke), record);
-            case Request.LeaseGrant grant -> {
-                allow(new Request.LeaseRevoke(grant.lease())); // Its expiry.
-                client.call(LeaseGrpc.getLeaseGrantMethod(), EtcdWords.grant(grant), record);
-            }
-            case Request.LeaseKeepAlive alive ->
-                throw new IllegalArgumentException("no unary call: " + alive);
-        }
+        });
     }
 
     /** Records an operation that ends now. */
@@ -74,7 +57,8 @@ public final class Recorder {
                 new WatchRequest(range, startRevision, prevKv, suppressed));
     }
 
-    private static Response response(Reply<? extends Message> reply) {
+    /** Translates {@code reply} for the checker. */
+    public static Response response(Reply<? extends Message> reply) {
         if (!reply.isOk()) {
             return reply.error().map(Recorder::failure).orElseGet(Response.Unknown::new);
         }

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The steps from which a workload builds the jobs of one client. */
-record Script(Stage stage, Recorder recorder, Client client) {
+public record Script(Stage stage, Recorder recorder, Client client) {
     /** The keys that begin with {@code prefix}, followed by letters or digits. */
     static KeyRange under(String prefix) {
         return new KeyRange(Bytes.utf8(prefix), Bytes.utf8(prefix + "~"));

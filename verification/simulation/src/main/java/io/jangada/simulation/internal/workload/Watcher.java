@@ -26,7 +26,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Watches a range on a stream of its own, and resumes on a new stream if that one fails. */
-final class Watcher {
+public final class Watcher {
     private static final Duration PAUSE_MAX = Duration.ofMillis(300);
 
     private final Script script;
@@ -39,8 +39,10 @@ final class Watcher {
     private long lastRevision = Long.MAX_VALUE;
     private Runnable done = () -> {};
     private @Nullable Attempt current;
+    private boolean hasPaused;
 
-    Watcher(Script script, KeyRange range) {
+    /** A watcher of the client in {@code script}. */
+    public Watcher(Script script, KeyRange range) {
         this(script, range, Set.of());
     }
 
@@ -52,13 +54,14 @@ final class Watcher {
         isSlow = script.dice().once(5);
     }
 
-    void begin() {
+    /** Opens a stream. */
+    public void begin() {
         current = null;
         script.client().open(WatchGrpc.getWatchMethod(), call -> current = new Attempt(call));
     }
 
     /** Ends the watcher once it has all events up to the cluster's present revision. */
-    void finish(Runnable then) {
+    public void finish(Runnable then) {
         done = then;
         script.client().insist(KVGrpc.getRangeMethod(), Client.PROBE, response -> {
             lastRevision = response.getHeader().getRevision();
@@ -73,6 +76,11 @@ final class Watcher {
             case PUT -> WatchCreateRequest.FilterType.NOPUT;
             case DELETE -> WatchCreateRequest.FilterType.NODELETE;
         };
+    }
+
+    /** Whether the watcher has ever stopped reading. */
+    public boolean hasPaused() {
+        return hasPaused;
     }
 
     /** One stream. */
@@ -114,6 +122,7 @@ final class Watcher {
                         .setCancelRequest(WatchCancelRequest.getDefaultInstance()).build());
             } else if (isSlow && script.dice().once(10)) {
                 call.pause();
+                hasPaused = true;
                 script.sleep(PAUSE_MAX).start(call::resume);
             }
         }

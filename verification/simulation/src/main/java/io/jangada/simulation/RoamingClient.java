@@ -1,36 +1,27 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
-import com.google.protobuf.MessageLite;
-import io.jangada.api.etcd.InternalRaftRequest;
-import io.jangada.api.etcd.RangeResponse;
+import com.google.protobuf.Message;
+import io.jangada.api.etcd.LeaseGrpc;
+import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.checker.etcd.Effects;
 import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Operation;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
-import io.jangada.mvcc.ReadView;
-import io.jangada.server.apply.RangeReader;
-import io.jangada.server.apply.RequestRejected;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.member.LocalMember;
+import io.jangada.simulation.internal.client.ApiRequest;
 import io.jangada.simulation.internal.client.RandomRequests;
 import io.jangada.simulation.internal.client.Recorder;
-import io.jangada.simulation.wire.EtcdWords;
+import io.jangada.simulation.internal.client.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client that sends one request after the other to random members, and records the answers in the
- * history.
- */
-final class SimulatedClient {
-    private static final Duration QUICK = Duration.ofNanos(30_000);
-    private static final Duration SLOW = Duration.ofMillis(3);
+/** Calls the etcd API of random members, one call after the other. It never retries, and tells the checks each result. */
+final class RoamingClient {
     private static final Duration PATIENCE = Duration.ofSeconds(8);
 
     private final World world;
@@ -42,11 +33,11 @@ final class SimulatedClient {
     private final RandomRequests requests;
     private boolean over;
     private boolean idle = true;
-    private @Nullable Call last;
+    private @Nullable Attempt last;
     private boolean looks;
 
     /** Creates an idle client that will send its requests with {@code crowd}. */
-    SimulatedClient(World world, long id, Crowd crowd, HistoryBuilder history,
+    RoamingClient(World world, long id, Crowd crowd, HistoryBuilder history,
             Expiries expiries) {
         this.world = world;
         this.id = id;
@@ -77,7 +68,7 @@ final class SimulatedClient {
      * Writes one key through one of {@code members}; through any running member if the list is
      * empty. Reports to {@code done} whether the write succeeded.
      */
-    void write(List<SimulatedMember> members, Consumer<Boolean> done) {
+    void write(List<ServerProcess> members, Consumer<Boolean> done) {
         ask(members.isEmpty() ? world.processes() : members, requests.put(),
                 response -> done.accept(response instanceof Response.Put));
     }
@@ -91,31 +82,32 @@ final class SimulatedClient {
         }
     }
 
-    /** Renews a lease as the server does: the leader first confirms that it still leads. */
     private void keepAlive(long lease) {
-        List<SimulatedMember> processes = world.processes();
+        List<ServerProcess> processes = world.processes();
         if (processes.isEmpty()) {
             return;
         }
-        SimulatedMember process = renewals.oneOf(processes);
         long askedNanos = world.loops().clock().nanos();
-        world.later(renewals.span(QUICK, SLOW), () -> process.service().execute(
-                () -> process.leases().renew(lease, ttl -> ttl.ifPresent(seconds -> {
-                    long commitIndex = process.node().status().commit();
-                    world.later(renewals.span(QUICK, SLOW),
-                            () -> expiries.keptAlive(lease, seconds, askedNanos, commitIndex));
-                }), () -> {})));
+        var stream = crowd.connection(renewals.oneOf(processes))
+                .open(LeaseGrpc.getLeaseKeepAliveMethod());
+        stream.listen(response -> {
+            if (response.getTTL() > 0) {
+                expiries.keptAlive(lease, response.getTTL(), askedNanos, world.commitMax());
+            }
+            stream.cancel();
+        }, status -> {});
+        stream.send(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
     }
 
-    private void ask(List<SimulatedMember> processes, Request request, Consumer<Response> then) {
+    private void ask(List<ServerProcess> processes, Request request, Consumer<Response> then) {
         idle = false;
-        Call call = new Call(request, world.loops().clock().nanos(), then);
+        Attempt call = new Attempt(request, world.loops().clock().nanos(), then);
         if (processes.isEmpty()) {
             world.later(Duration.ofMillis(10),
                     () -> call.end(new Response.Refused(Response.Reason.OTHER)));
             return;
         }
-        crowd.send(processes, call::serve);
+        call.send(crowd.choose(processes));
         last = call;
         lookIn(PATIENCE);
     }
@@ -133,7 +125,7 @@ final class SimulatedClient {
 
     private void look() {
         looks = false;
-        Call open = last;
+        Attempt open = last;
         if (open == null || open.ended) {
             return;
         }
@@ -141,84 +133,54 @@ final class SimulatedClient {
         if (leftNanos > 0) {
             lookIn(Duration.ofNanos(leftNanos));
         } else {
-            open.end(new Response.Unknown());
+            open.cancel.run();
         }
     }
 
     /** One request and its answer. */
-    private final class Call implements LocalMember.Answer {
+    private final class Attempt {
         private final Request request;
         private final long number = world.trueOutcomes().number();
         private final long callNanos;
         private final Consumer<Response> then;
+        private Runnable cancel = () -> {};
         private boolean ended;
 
-        Call(Request request, long callNanos, Consumer<Response> then) {
+        Attempt(Request request, long callNanos, Consumer<Response> then) {
             this.request = request;
             this.callNanos = callNanos;
             this.then = then;
         }
 
-        /** Runs at the member. */
-        void serve(SimulatedMember process) {
-            LocalMember member = process.member();
-            if (!(request instanceof Request.Range range)) {
-                propose(process, Translation.proposal(request, number));
-            } else if (range.consistency() == Request.Consistency.SERIALIZABLE) {
-                read(member, range);
-            } else {
-                long cameNanos = world.loops().clock().nanos();
-                member.readIndex(Runnable::run, () -> {
-                    world.invariants().served(process.id(), cameNanos);
-                    read(member, range);
-                }, this::failed);
+        void send(ServerProcess to) {
+            ApiRequest<?, ?> call = ApiRequest.of(request);
+            if (!(request instanceof Request.Range)) {
+                call = call.numbered(number);
+                world.failovers().sent(to, number);
             }
+            cancel = call.send(crowd.connection(to), reply -> replied(to, reply))::cancel;
         }
 
-        private void propose(SimulatedMember process, InternalRaftRequest proposal) {
-            if (process.admits(proposal)) {
-                world.failovers().proposed(process, number);
-                process.member().propose(Caller.ANONYMOUS, proposal, this);
-            } else {
-                world.marks().see(Marks.Point.TOO_LARGE_TO_PROPOSE);
-                failed(EtcdError.REQUEST_TOO_LARGE);
-            }
-        }
-
-        private void read(LocalMember member, Request.Range range) {
-            member.readers().execute(() -> {
-                try (ReadView view = member.store().view()) {
-                    RangeResponse found = RangeReader.read(view::range, EtcdWords.range(range))
-                            .build();
-                    answer(EtcdWords.response(found, view.revision()));
-                } catch (RequestRejected rejected) {
-                    failed(rejected.error());
-                }
-            });
-        }
-
-        @Override
-        public void done(MessageLite response, long revision) {
-            world.flags().check("a client's callback");
-            answer(EtcdWords.response(response, revision));
-        }
-
-        @Override
-        public void failed(EtcdError error) {
-            world.invariants().failed(number, error);
-            answer(Recorder.failure(error));
-        }
-
-        private void answer(Response response) {
+        private void replied(ServerProcess from, Reply<? extends Message> reply) {
             world.failovers().answered(number);
-            crowd.answer(() -> end(response));
+            if (!reply.isOk()) {
+                reply.error().ifPresent(this::failed);
+            } else if (request instanceof Request.Range range
+                    && range.consistency() == Request.Consistency.LINEARIZABLE
+                    && from.isRunning()) {
+                world.invariants().served(from.id(), callNanos);
+            }
+            end(Recorder.response(reply));
         }
 
-        /** Runs at the client. */
-        void end(Response response) {
-            if (ended) {
-                return;
+        private void failed(EtcdError error) {
+            world.invariants().failed(number, error);
+            if (error == EtcdError.REQUEST_TOO_LARGE && !world.trueOutcomes().isApplied(number)) {
+                world.marks().see(Marks.Point.TOO_LARGE_TO_PROPOSE);
             }
+        }
+
+        void end(Response response) {
             ended = true;
             idle = true;
             long now = world.loops().clock().nanos();
