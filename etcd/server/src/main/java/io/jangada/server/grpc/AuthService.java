@@ -48,6 +48,7 @@ import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.Passwords;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.services.writes.CallProposal;
 import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.util.function.Consumer;
@@ -220,12 +221,12 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     private <T extends Message> void propose(RequestContext call,
             InternalRaftRequest.Builder request,
             StreamObserver<T> out) {
-        member.proposeFor(call, request.build(), new Unary<T>(out,
+        CallProposal.begin(member, call, request.build(), new Unary<T>(out,
                 (applied, revision) -> (T) withHeader((Message) applied, revision)));
     }
 
     private void read(StreamObserver<?> out, Consumer<AuthState> answer) {
-        member.readIndexFor(RequestContext.of(out), () -> answer.accept(auth.state()),
+        member.readIndex(RequestContext.of(out).carriedBy(() -> answer.accept(auth.state())),
                 error -> out.onError(error.exception()));
     }
 

@@ -17,6 +17,7 @@ import io.jangada.server.auth.Passwords;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.services.writes.CallProposal;
 import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.util.Optional;
@@ -57,7 +58,7 @@ public final class Authentication {
 
     void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
         RequestContext call = RequestContext.of(out);
-        member.readIndexFor(call, () -> check(request, call, out, ATTEMPTS),
+        member.readIndex(call.carriedBy(() -> check(request, call, out, ATTEMPTS)),
                 error -> out.onError(error.exception()));
     }
 
@@ -131,8 +132,8 @@ public final class Authentication {
                 .setAuthenticate(InternalAuthenticateRequest.newBuilder().setName(user)
                         .setSimpleToken(SimpleTokens.digest(letters)))
                 .build();
-        member.proposeFor(call.as(new Caller("", checkedRevision)), entry,
-                new LocalMember.Answer() {
+        member.propose(new Caller("", checkedRevision), entry,
+                new CallProposal(call, new LocalMember.Answer() {
                     @Override
                     public void done(MessageLite response, long revision) {
                         String index = ((AuthenticateResponse) response).getToken();
@@ -143,7 +144,7 @@ public final class Authentication {
                     public void failed(EtcdError error) {
                         answer.failed(error);
                     }
-                });
+                }));
     }
 
     /** The answer to a client whose password is correct. */

@@ -64,7 +64,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> out) {
         if (request.getLinearizable()) {
-            member.readIndexFor(RequestContext.of(out), Unexpected.guarded(() -> list(out), out),
+            member.readIndex(
+                    RequestContext.of(out).carriedBy(Unexpected.guarded(() -> list(out), out)),
                     error -> out.onError(error.exception()));
         } else {
             list(out);

@@ -53,7 +53,7 @@ final class KvReads {
         if (isSerializable) {
             read.run();
         } else {
-            member.readIndexFor(call.context(), call.loop(), call.guarded(read), call::fail);
+            member.readIndex(call.loop(), call.context().carriedBy(call.guarded(read)), call::fail);
         }
     }
 }

@@ -24,6 +24,7 @@ import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.services.writes.CallProposal;
 import io.jangada.server.internal.services.writes.HeldRanges;
 import io.jangada.server.internal.services.writes.RequestAdmission;
 import io.jangada.server.internal.services.writes.WriteCost;
@@ -194,7 +195,7 @@ final class KvWrites {
             call.fail(EtcdError.REQUEST_TOO_LARGE);
         });
         survey(call, Lane.SHORT_READS, attempt,
-                view -> member.readIndexFor(call.context(), lastAttempt, call::fail));
+                view -> member.readIndex(call.context().carriedBy(lastAttempt), call::fail));
     }
 
     private void survey(ScheduledCall<?> call, Lane lane, Attempt attempt,
@@ -212,7 +213,7 @@ final class KvWrites {
 
     /** A compaction frees space, so it waits for no turn. */
     void compact(CompactionRequest request, StreamObserver<CompactionResponse> out) {
-        member.proposeFor(RequestContext.of(out),
+        CallProposal.begin(member, RequestContext.of(out),
                 InternalRaftRequest.newBuilder().setCompaction(request).build(),
                 new LocalMember.Answer() {
                     @Override

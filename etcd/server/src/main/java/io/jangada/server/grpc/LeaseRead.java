@@ -19,8 +19,8 @@ record LeaseRead<T>(ScheduledCall<T> call, Size size, Function<ReadView, T> resp
     }
 
     void begin() {
-        call.member().readIndexFor(call.context(),
-                () -> attempt(Lane.SHORT_READS, new ResponseMemory(call)),
+        call.member().readIndex(
+                call.context().carriedBy(() -> attempt(Lane.SHORT_READS, new ResponseMemory(call))),
                 call::fail);
     }
 

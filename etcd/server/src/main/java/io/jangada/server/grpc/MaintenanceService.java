@@ -35,6 +35,7 @@ import io.jangada.server.backup.SnapshotStreams;
 import io.jangada.server.config.Versions;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.services.writes.CallProposal;
 import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.io.IOException;
@@ -197,7 +198,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> out) {
-        member.proposeFor(RequestContext.of(out),
+        CallProposal.begin(member, RequestContext.of(out),
                 InternalRaftRequest.newBuilder().setAlarm(request).build(),
                 new Unary<>(out, (applied, revision) -> {
                     AlarmResponse response = (AlarmResponse) applied;

@@ -36,9 +36,10 @@ final class RevocationTurns {
     void revoke(ScheduledCall<?> call, LeaseRevokeRequest request, LocalMember.Answer answer) {
         InternalRaftRequest entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request)
                 .build();
-        WriteCall write = new WriteCall(waiting, call, (context, ignored, result) -> {
+        WriteCall write = new WriteCall(waiting, call, (caller, ignored, result) -> {
             runningCount.incrementAndGet();
-            Revocation.begin(call.member(), context, request, new Running(runningCount, result));
+            Revocation.begin(call.member(), call.context(), request,
+                    new Running(runningCount, result));
         });
         if (comesAlone(call.ticket())) {
             write.propose(entry, WriteCost.ONE, answer);

@@ -3,6 +3,7 @@ package io.jangada.server.grpc;
 
 import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
@@ -35,11 +36,11 @@ final class WriteCall {
     /** Takes a request through the log, with one entry or with several. */
     @FunctionalInterface
     interface Proposing {
-        void propose(RequestContext call, InternalRaftRequest request, LocalMember.Answer answer);
+        void propose(Caller caller, InternalRaftRequest request, LocalMember.Answer answer);
     }
 
     WriteCall(WaitingWrites waiting, ScheduledCall<?> call) {
-        this(waiting, call, call.member()::proposeFor);
+        this(waiting, call, call.member()::propose);
     }
 
     WriteCall(WaitingWrites waiting, ScheduledCall<?> call, Proposing proposing) {
@@ -119,7 +120,7 @@ final class WriteCall {
     }
 
     /** The write while it has its turn. */
-    private final class Proposal implements LocalMember.Answer {
+    private final class Proposal implements LocalMember.Answer, RequestContext.Carrier {
         private final Lane lane;
         private final Turn turn;
         private final LocalMember.Answer answer;
@@ -130,11 +131,16 @@ final class WriteCall {
             this.answer = answer;
         }
 
+        @Override
+        public RequestContext context() {
+            return call.context();
+        }
+
         void begin(InternalRaftRequest request) {
             boolean isProposed = false;
             try {
                 if (stage.compareAndSet(Stage.NEEDS_TURN, Stage.PROPOSED)) {
-                    proposing.propose(call.context(), request, this);
+                    proposing.propose(call.caller(), request, this);
                     isProposed = true;
                 }
             } finally {

@@ -20,10 +20,12 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.shared.call.RequestContext;
+import io.jangada.server.internal.shared.call.Timing;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.RequestTrace.Way;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This member, as the services see it. They look up its parts here, and pass proposals and linearizable reads to its Raft group.
@@ -53,8 +55,8 @@ public final class LocalMember {
     private final ReadPermits permits;
 
     /** A request on its way into the log. It arrived in {@code term}, at {@code begunNanos}. */
-    private record Proposal(Bytes command, long term, long begunNanos, RequestContext call,
-            Backlog backlog) {}
+    private record Proposal(Bytes command, long term, long begunNanos, Caller caller,
+            Timing timing, Backlog backlog) {}
 
     /** Receives the outcome of a proposal. A loop calls one of the methods, once; they must not block it. */
     public interface Answer {
@@ -105,7 +107,7 @@ public final class LocalMember {
         // The two lanes for writes have pendingWritesBytes together, and may exceed that by half, and by one request.
         this.usual = new Backlog(APPLY_GAP_MAX,
                 2 * sizes.pendingWritesBytes() + config.maxRequestBytes());
-        this.permits = new ReadPermits(clock, tracer);
+        this.permits = new ReadPermits(node, clock, tracer);
     }
 
     /** The member's configuration. */
@@ -209,13 +211,15 @@ public final class LocalMember {
      * or if too many proposals have no result yet.
      */
     public void propose(Caller caller, InternalRaftRequest request, Answer answer) {
-        RequestContext call = RequestContext.ambient();
-        proposeFor(call.as(caller), request, RequestTracer.carry(call.timing().trace(), answer));
+        if (answer instanceof RequestContext.Carrier call) {
+            propose(caller, call.context().timing(), request, answer);
+        } else {
+            Timing timing = RequestContext.ambient().timing();
+            propose(caller, timing, request, RequestTracer.carry(timing.trace(), answer));
+        }
     }
 
-    /** The same for a client's {@code call}. Not API: the context has an internal type. */
-    public void proposeFor(RequestContext call, InternalRaftRequest request, Answer answer) {
-        Caller caller = call.caller();
+    private void propose(Caller caller, Timing timing, InternalRaftRequest request, Answer answer) {
         RaftStatus status = node.status();
         Backlog backlog = hasPriority(caller, request) ? withPriority : usual;
         if (backlog.isFull(status.commit() - status.applied())) {
@@ -232,8 +236,9 @@ public final class LocalMember {
         }
         backlog.add(encoded.length);
         long now = clock.nanos();
-        tracer.begin(call, Way.PROPOSAL, now);
-        attempt(new Proposal(Bytes.wrap(encoded), status.term(), now, call, backlog), answer);
+        tracer.begin(caller, timing, Way.PROPOSAL, now);
+        attempt(new Proposal(Bytes.wrap(encoded), status.term(), now, caller, timing, backlog),
+                answer);
     }
 
     /**
@@ -247,7 +252,7 @@ public final class LocalMember {
     private void attempt(Proposal proposal, Answer answer) {
         var ignored = node.propose(proposal.command()).whenComplete((result, failure) -> {
             proposal.backlog().remove(proposal.command().size(), result);
-            tracer.end(proposal.call(), Way.PROPOSAL, proposal.begunNanos(),
+            tracer.end(proposal.caller(), proposal.timing(), Way.PROPOSAL, proposal.begunNanos(),
                     result instanceof ProposalResult.Applied<?> done ? done.id().index() : 0);
             if (failure != null) {
                 answer.failed(EtcdError.STOPPED);
@@ -289,22 +294,21 @@ public final class LocalMember {
 
     /** Runs {@code read} on the apply loop once the store is at least as new as this call, or {@code failed} if that is impossible. */
     public void readIndex(Runnable read, Consumer<EtcdError> failed) {
-        readIndexFor(RequestContext.ambient(), RequestTrace.carry(read), failed);
+        whenPermitted(null, read, failed);
     }
 
     /** Like {@link #readIndex(Runnable, Consumer)}, but {@code reader} runs {@code read}, which need not queue on the apply loop. */
     public void readIndex(Executor reader, Runnable read, Consumer<EtcdError> failed) {
-        readIndexFor(RequestContext.ambient(), reader, RequestTrace.carry(read), failed);
+        whenPermitted(reader, read, failed);
     }
 
-    /** Like {@link #readIndex(Runnable, Consumer)}, for a client's {@code call}. Not API: the context has an internal type. */
-    public void readIndexFor(RequestContext call, Runnable read, Consumer<EtcdError> failed) {
-        permits.whenPermitted(call, node::readIndex, read, failed);
-    }
-
-    /** Like {@link #readIndex(Executor, Runnable, Consumer)}, for a client's {@code call}. Not API either. */
-    public void readIndexFor(RequestContext call, Executor reader, Runnable read,
+    private void whenPermitted(@Nullable Executor reader, Runnable read,
             Consumer<EtcdError> failed) {
-        permits.whenPermitted(call, () -> node.readIndex(reader), read, failed);
+        if (read instanceof RequestContext.Carrier call) {
+            permits.whenPermitted(call.context(), reader, read, failed);
+        } else {
+            permits.whenPermitted(RequestContext.ambient(), reader, RequestTrace.carry(read),
+                    failed);
+        }
     }
 }

@@ -2,38 +2,41 @@
 package io.jangada.server.member;
 
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.trace.RequestTrace.Way;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs linearizable reads when the Raft group permits them, and counts slow and refused permits. Thread-safe; no method blocks. */
 final class ReadPermits {
     /** A read that waits longer is counted as slow; etcd asks again after this time. */
     private static final long SLOW_READ_NANOS = Duration.ofMillis(500).toNanos();
 
+    private final RaftNode<?> node;
     private final Clock clock;
     private final RequestTracer tracer;
     private final LongAdder refusals = new LongAdder();
     private final LongAdder slow = new LongAdder();
 
-    ReadPermits(Clock clock, RequestTracer tracer) {
+    ReadPermits(RaftNode<?> node, Clock clock, RequestTracer tracer) {
+        this.node = node;
         this.clock = clock;
         this.tracer = tracer;
     }
 
-    /** Asks for {@code permit}, and then runs {@code read} or {@code failed} on the thread that completes it. */
-    void whenPermitted(RequestContext call, Supplier<CompletableFuture<ReadResult>> permit,
-            Runnable read,
+    /** Asks the group for a permit, and then runs {@code read} or {@code failed}. Without a {@code reader}, the apply loop runs the read. */
+    void whenPermitted(RequestContext call, @Nullable Executor reader, Runnable read,
             Consumer<EtcdError> failed) {
         long begunNanos = clock.nanos();
-        tracer.begin(call, Way.READ, begunNanos);
-        var ignored = permit.get().whenComplete((result, failure) -> {
+        tracer.begin(call.caller(), call.timing(), Way.READ, begunNanos);
+        var permit = reader == null ? node.readIndex() : node.readIndex(reader);
+        var ignored = permit.whenComplete((result, failure) -> {
             if (clock.nanos() - begunNanos > SLOW_READ_NANOS) {
                 slow.increment();
             }
@@ -41,7 +44,7 @@ final class ReadPermits {
                 failed.accept(EtcdError.STOPPED);
                 return;
             }
-            tracer.end(call, Way.READ, begunNanos,
+            tracer.end(call.caller(), call.timing(), Way.READ, begunNanos,
                     result instanceof ReadResult.Ready(long index) ? index : 0);
             finish(result, read, failed);
         });

@@ -3,8 +3,9 @@ package io.jangada.server.member;
 
 import com.google.protobuf.MessageLite;
 import io.jangada.raftnode.Clock;
+import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.call.RequestContext;
+import io.jangada.server.internal.shared.call.Timing;
 import io.jangada.server.member.LocalMember.Answer;
 import io.jangada.server.trace.Moment;
 import io.jangada.server.trace.RequestTrace;
@@ -27,11 +28,11 @@ final class RequestTracer {
         this.untracedNanosMax = slowRequestThreshold.toNanos() / THRESHOLD_DIVISOR;
     }
 
-    /** Records that a request of {@code call} enters the group. */
-    void begin(RequestContext call, Way way, long nowNanos) {
-        RequestTrace trace = call.timing().trace();
+    /** Records that a request of {@code caller} enters the group. */
+    void begin(Caller caller, Timing timing, Way way, long nowNanos) {
+        RequestTrace trace = timing.trace();
         if (trace != RequestTrace.NONE) {
-            trace.begin(way, call.caller().user(), Moment.here(nowNanos));
+            trace.begin(way, caller.user(), Moment.here(nowNanos));
         }
     }
 
@@ -40,16 +41,16 @@ final class RequestTracer {
      *
      * @param index the index of the entry or of the read; 0 if the request failed
      */
-    void end(RequestContext call, Way way, long begunNanos, long index) {
+    void end(Caller caller, Timing timing, Way way, long begunNanos, long index) {
         long nowNanos = clock.nanos();
-        RequestTrace trace = call.timing().trace();
+        RequestTrace trace = timing.trace();
         if (trace != RequestTrace.NONE) {
             trace.end(index, Moment.here(nowNanos));
         } else if (nowNanos - begunNanos > untracedNanosMax) {
             RequestTrace late = new RequestTrace();
-            late.begin(way, call.caller().user(), new Moment(begunNanos, ""));
+            late.begin(way, caller.user(), new Moment(begunNanos, ""));
             late.end(index, Moment.here(nowNanos));
-            call.timing().becameSlow(late);
+            timing.becameSlow(late);
         }
     }
 

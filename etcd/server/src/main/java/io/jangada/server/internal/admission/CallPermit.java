@@ -73,7 +73,7 @@ public final class CallPermit implements Permit {
             Function<ServerCall<?, ?>, Optional<String>> commonName) {
         return (method, call, headers, timing) -> new CallPermit(guard,
                 (caughtUp, failed) -> member
-                        .readIndexFor(RequestContext.timedBy(timing), caughtUp, failed),
+                        .readIndex(RequestContext.timedBy(timing).carriedBy(caughtUp), failed),
                 method, call.getMethodDescriptor().getType(),
                 Credential.of(headers, commonName.apply(call)), () -> address(call));
     }

@@ -17,6 +17,7 @@ import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.TlsConfig;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.services.writes.CallProposal;
 import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.util.random.RandomGenerator;
@@ -36,7 +37,7 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
 
     @Override
     public void get(StandbyQuery query, StreamObserver<StandbyState> out) {
-        member.readIndexFor(RequestContext.of(out), () -> {
+        member.readIndex(RequestContext.of(out).carriedBy(() -> {
             try (ReadView view = member.store().view()) {
                 if (Applier.version(view) < StoredStandby.FIRST_VERSION) {
                     out.onError(Status.UNIMPLEMENTED
@@ -47,7 +48,7 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
             }
             out.onNext(state(query));
             out.onCompleted();
-        }, error -> out.onError(error.exception()));
+        }), error -> out.onError(error.exception()));
     }
 
     private StandbyState state(StandbyQuery query) {
@@ -71,7 +72,7 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
             out.onError(EtcdError.NO_SPACE.exception()); // No alarm is needed: a standby has no other writers.
             return;
         }
-        member.proposeFor(RequestContext.of(out),
+        CallProposal.begin(member, RequestContext.of(out),
                 InternalRaftRequest.newBuilder().setStandby(change).build(),
                 new LocalMember.Answer() {
                     @Override

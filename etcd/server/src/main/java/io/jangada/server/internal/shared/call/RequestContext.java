@@ -28,9 +28,17 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
     private static final Context.Key<RequestContext> KEY = Context.keyWithDefault("jangada-request",
             NONE);
 
-    /** An observer of responses that knows its call. The services' released methods have no other parameter for the context. */
+    /** A callback that knows its call. The released methods of the services and of the member have no other parameter for the context. */
     public interface Carrier {
         RequestContext context();
+    }
+
+    private record CarryingTask(RequestContext context,
+            Runnable task) implements Runnable, Carrier {
+        @Override
+        public void run() {
+            task.run();
+        }
     }
 
     /** The context of a call that has not passed the front door yet. */
@@ -81,9 +89,9 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
         return NONE.admitted(Permit.NONE, timing);
     }
 
-    /** The same call, in the name of {@code other}. */
-    public RequestContext as(Caller other) {
-        return new RequestContext(lifetime, ticket, transport, () -> other, timing);
+    /** {@code task} as a {@link Carrier} of this context. */
+    public Runnable carriedBy(Runnable task) {
+        return new CarryingTask(this, task);
     }
 
     /** The caller of the latest request. */
