@@ -63,7 +63,7 @@ class CompatibilityCodeTest {
                         && use.getDescription().startsWith(member.getDescription()));
     }
 
-    private static boolean isDeprecated(JavaMember member) {
+    static boolean isDeprecated(JavaMember member) {
         return member.isAnnotatedWith(Deprecated.class) || isDeprecated(member.getOwner());
     }
 

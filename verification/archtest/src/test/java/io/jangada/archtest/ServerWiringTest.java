@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,9 @@ import org.junit.jupiter.api.Test;
 /** Keeps the server's released wiring and its internal wiring apart. */
 @Tag("slow")
 class ServerWiringTest {
+    private static final Pattern AMBIENT = Pattern
+            .compile("Context\\.(current|ambient)|Context\\$Key\\.get\\(\\)|Trace\\.(current|carry)");
+
     /** A public signature is promised for ever, and its types can then never move. 0.5.0 has released two such signatures. */
     @Test
     void releasedClassesShowNoFurtherInternalType() {
@@ -24,6 +28,18 @@ class ServerWiringTest {
                         .anyMatch(ServerWiringTest::isInternal))
                 .map(ServerWiringTest::name))
                 .containsExactlyInAnyOrder("ServerMetrics.attachLoad", "Traces.store");
+    }
+
+    /** Each of these serves a released method, whose callers may have put the call into gRPC's thread-local context (ADR 40). */
+    @Test
+    void onlyAdaptersReadTheAmbientContext() {
+        assertThat(server().flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(use -> AMBIENT.matcher(use.getTarget().getFullName()).find())
+                .filter(use -> !CompatibilityCodeTest.isDeprecated(use.getOrigin()))
+                .map(use -> name(use.getOrigin()))
+                .filter(reader -> !reader.matches("Request(Context|Trace)\\..*")))
+                .containsOnly("FrontDoor.intercept", "Handler.startCall", "LeaderCalls$Call.<init>",
+                        "LocalMember.propose", "LocalMember.whenPermitted");
     }
 
     private static Stream<JavaClass> server() {

@@ -122,7 +122,7 @@ public final class AccessGuard implements ServerInterceptor {
      * If authentication is off, the caller is {@link Caller#ANONYMOUS}. Any thread; must not block.
      */
     public void identify(Metadata headers, Consumer<Caller> known, Consumer<EtcdError> refused) {
-        identify(Credential.of(headers, ConsoleCertificate.current()), true, known, refused);
+        identify(Credential.of(headers, ConsoleCertificate.in(headers)), true, known, refused);
     }
 
     private void identify(Credential credential, boolean mayWait, Consumer<Caller> known,

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
-import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
@@ -72,9 +71,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     public void onNext(LeaseKeepAliveRequest request) {
         // Read before the renewal: by the time of its answer, the store may have applied a later revocation (etcd: leaseKeepAlive).
         long revision = member.store().revision();
-        // Only the deprecated LeaderLink reads gRPC's context.
-        Runnable ask = Context.current()
-                .wrap(() -> leader.ask(new LeaderQuestion.Renew(request.getID()),
+        Runnable ask = RequestContext.keepAmbient(out,
+                () -> leader.ask(new LeaderQuestion.Renew(request.getID()),
                         answer -> renewed(request.getID(), revision, answer)));
         member.loop().execute(() -> {
             waiting.add(ask);

@@ -3,7 +3,6 @@ package io.jangada.server.http;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.console.Console;
 import io.jangada.server.console.ConsoleFiles;
 import io.jangada.server.internal.services.health.ReportService;
@@ -85,11 +84,9 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers users,
     private void ask(HttpExchange exchange, String question) {
         if (isOwn(exchange)) {
             HttpHeaders headers = exchange.headers();
-            users.of(exchange).ifPresentOrElse(
-                    user -> ConsoleCertificate.run(user,
-                            () -> answer(exchange, question,
-                                    GatewayMetadata.ofCertificate(headers, user))),
-                    () -> answer(exchange, question, GatewayMetadata.of(headers)));
+            answer(exchange, question, users.of(exchange)
+                    .map(user -> GatewayMetadata.ofCertificate(headers, user))
+                    .orElseGet(() -> GatewayMetadata.of(headers)));
         }
     }
 

@@ -49,6 +49,7 @@ import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.grpc.ApiVersionGuard;
 import io.jangada.server.internal.admission.CallPermit;
@@ -290,6 +291,21 @@ final class AccessGuardTest {
         assertThat(caller.get()).isEqualTo(new Caller("u", first.authRevision() + 1));
         fixture.apply(newPassword("u"));
         assertThat(caller.get()).isEqualTo(first);
+    }
+
+    @Test
+    void consoleCertificateCountsOnlyIfThisProcessHasToldIt() {
+        Metadata told = new Metadata();
+        ConsoleCertificate.tell(told, "u");
+        Metadata sent = new Metadata();
+        sent.put(Metadata.Key.of(told.keys().iterator().next(), Metadata.BINARY_BYTE_MARSHALLER),
+                new byte[]{'u'});
+        List<Object> results = new ArrayList<>();
+
+        fixture.guard.identify(told, caller -> results.add(caller.user()), results::add);
+        fixture.guard.identify(sent, caller -> results.add(caller.user()), results::add);
+
+        assertThat(results).containsExactly("u", EtcdError.USER_EMPTY);
     }
 
     private static InternalRaftRequest.Builder newPassword(String user) {

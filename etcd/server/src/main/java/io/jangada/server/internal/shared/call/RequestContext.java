@@ -63,6 +63,11 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
                 trace == RequestTrace.NONE ? found.timing : () -> trace);
     }
 
+    /** Lets {@code task} run in this thread's {@link #ambient} context later, if the call that {@code out} answers has no other. */
+    public static Runnable keepAmbient(StreamObserver<?> out, Runnable task) {
+        return out instanceof Carrier ? task : Context.current().wrap(task);
+    }
+
     /** A context of gRPC in which this one is {@link #ambient}. */
     Context toAmbient() {
         Context own = lifetime.withValue(KEY, this);
