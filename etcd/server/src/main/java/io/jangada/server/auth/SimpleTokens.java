@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * etcd's simple tokens: random letters, a dot, and the index of a log entry. This entry tells every member about the token. A member
- * forgets tokens that were not used there for a while, and all tokens when it stops. The entry and the members' memory have only a digest
- * of the letters, so neither the log nor a snapshot reveals a token.
+ * forgets tokens that were not used there for a while, and all tokens when it stops or receives a snapshot. The entry and the members'
+ * memory have only a digest of the letters, so neither the log nor a snapshot reveals a token.
  *
  * <p>A member keeps at most {@value #TOKENS_MAX} tokens; {@code TokenTable} decides which. Thread-safe.
  */
