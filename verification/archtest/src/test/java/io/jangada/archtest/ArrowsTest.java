@@ -194,7 +194,8 @@ class ArrowsTest {
         String importer = inPackage + "." + file.getFileName().toString().replace(".java", "");
         return House.CLASSES.stream().filter(type -> isWithin(type, importer))
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                .anyMatch(use -> isWithin(use.getTargetClass(), imported) && isOfServerAdapter(use));
+                .anyMatch(
+                        use -> isWithin(use.getTargetClass(), imported) && isOfServerAdapter(use));
     }
 
     private static boolean isWithin(JavaClass type, String topLevel) {

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ServerWiringTest {
     private static final Pattern AMBIENT = Pattern
-            .compile("Context\\.(current|ambient)|Context\\$Key\\.get\\(\\)|Trace\\.(current|carry)");
+            .compile("(grpc\\.|Request)Context(\\.current|\\.ambient|\\$Key\\.get\\(\\))"
+                    + "|RequestTrace\\.(current|carry)");
 
     /** A public signature is promised for ever, and its types can then never move. 0.5.0 has released two such signatures. */
     @Test

@@ -17,7 +17,6 @@ public sealed interface Need {
         return RequestNeeds.told(response);
     }
 
-
     /** No user is needed. */
     record Nothing() implements Need {}
 

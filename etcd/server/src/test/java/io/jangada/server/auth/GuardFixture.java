@@ -146,7 +146,7 @@ final class GuardFixture implements AutoCloseable, Barrier {
     }
 
     /** A call of {@code method} whose {@code request} has completely arrived. */
-    @SuppressWarnings("unchecked") // The caller passes a request that fits the method.
+    @SuppressWarnings({"unchecked", "deprecation"}) // The caller passes a request that fits the method.
     <B> FakeCall<Message, B> call(MethodDescriptor<?, ?> method, Message request,
             Metadata headers) {
         FakeCall<Message, B> call = new FakeCall<>((MethodDescriptor<Message, B>) method);
