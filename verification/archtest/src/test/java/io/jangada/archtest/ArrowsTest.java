@@ -19,6 +19,9 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.Session;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
+import io.jangada.simulation.Fault;
+import io.jangada.simulation.Scenario;
+import io.jangada.simulation.Size;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -95,13 +98,15 @@ class ArrowsTest {
         slices().matching("io.jangada.(**)").should().beFreeOfCycles()
                 .ignoreDependency(resideInAPackage("io.jangada.raftnode"),
                         resideInAPackage("io.jangada.raftnode.*.."))
+                .ignoreDependency(resideInAPackage("io.jangada.simulation"),
+                        resideInAPackage("io.jangada.simulation.internal.."))
                 .ignoreDependency(resideInAPackage("io.jangada.server.."),
                         resideInAPackage("io.jangada.server.."))
                 .check(House.CLASSES);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raftnode", "server"})
+    @ValueSource(strings = {"raftnode", "server", "simulation"})
     void architecturePageListsEveryPackageOnce(String module) throws IOException {
         assertThat(table(module)).as("the packages of %s in docs/reference/code.md", module)
                 .containsExactlyInAnyOrderElementsOf(
@@ -110,7 +115,7 @@ class ArrowsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raftnode", "server"})
+    @ValueSource(strings = {"raftnode", "server", "simulation"})
     void packagesUseOnlyThoseBelowThemInTheTable(String module) throws IOException {
         List<String> table = table(module);
 
@@ -124,7 +129,7 @@ class ArrowsTest {
 
     /** The compiler copies constants, so only the sources show an import that is needed for nothing else. */
     @ParameterizedTest
-    @CsvSource({"library, raftnode", "etcd, server"})
+    @CsvSource({"library, raftnode", "etcd, server", "verification, simulation"})
     void packagesImportOnlyThoseBelowThemInTheTable(String folder, String module)
             throws IOException {
         List<String> table = table(module);
@@ -183,6 +188,21 @@ class ArrowsTest {
                 .check(House.CLASSES);
         classes().that().belongToAnyOf(StartException.class).should()
                 .onlyDependOnClassesThat(resideInAPackage("java..")).check(House.CLASSES);
+    }
+
+    @Test
+    void partsOfSimulationUseOnlyTheValuesOfItsFirstPackage() {
+        DescribedPredicate<JavaClass> values = belongToAnyOf(Scenario.class, Fault.class,
+                Size.class);
+        noClasses().that().resideInAPackage("io.jangada.simulation.*..").should()
+                .dependOnClassesThat(resideInAPackage("io.jangada.simulation")
+                        .and(DescribedPredicate.not(values)))
+                .check(House.CLASSES);
+        noClasses().that(values).should()
+                .dependOnClassesThat(resideInAPackage("io.jangada.simulation..")
+                        .and(DescribedPredicate.not(
+                                values.or(resideInAPackage("io.jangada.simulation.internal.seed")))))
+                .check(House.CLASSES);
     }
 
     private static boolean isOfServerAdapter(Dependency use) {

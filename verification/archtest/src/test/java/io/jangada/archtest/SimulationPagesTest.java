@@ -21,7 +21,7 @@ class SimulationPagesTest {
     private static final int BUGS = 10;
     private static final Pattern PATCH = Pattern.compile("`(\\d{3}-[a-z-]+)`");
     private static final Pattern PROMISE = Pattern
-            .compile("(?:new Violation|broken)\\(\"([^\"]+)\"");
+            .compile("(?:new BrokenPromise|broken)\\(\"([^\"]+)\"");
 
     @Test
     void everyBugOfOtherImplementationsHasTestsAndIsPlanted() throws IOException {

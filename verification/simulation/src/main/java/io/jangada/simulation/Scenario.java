@@ -3,6 +3,8 @@ package io.jangada.simulation;
 
 import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.SnapshotSender;
+import io.jangada.simulation.internal.seed.Chance;
+import io.jangada.simulation.internal.seed.Seeds;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -30,8 +32,6 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
     private static final int MILD_RATE = 200;
     /** Leaves most of the processor time to the shards. */
     private static final int RATE_BESIDE_SHARDS = 30;
-    /** The faults that neither stall a running member nor lose or delay its messages. */
-    private static final Set<Fault> MILD = EnumSet.of(Fault.KILL, Fault.REPLAY, Fault.DRIFT);
 
     /**
      * The configuration of the members' group, and the load by the clients.
@@ -106,12 +106,12 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         }
         boolean isMild = Chance.of(seed, "mild").once(8);
         if (isMild) {
-            chosen.retainAll(MILD); // The promises about time need mild faults.
+            chosen.retainAll(Seeds.MILD_FAULTS); // The promises about time need mild faults.
         }
         Map<Size, Integer> sizes = new EnumMap<>(Size.class);
         sizes.put(Size.VOTERS,
                 Math.max(1, 1 + 2 * chance.between(0, 3) - (chance.once(6) ? 1 : 0)));
-        if (Shards.exist(seed)) {
+        if (Seeds.hasShards(seed)) {
             sizes.put(Size.VOTERS, Chance.of(seed, "hosts of shards").between(3, 6));
         }
         sizes.put(Size.LEARNERS, chance.once(3) ? chance.between(1, 3) : 0);
@@ -123,11 +123,11 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         boolean leaseReads = chance.once(3);
         long segmentBytes = 1L << chance.between(13, 18);
         Chance logs = Chance.of(seed, "logs");
-        if (LogLimits.areSmall(seed) || QuietGroup.exists(seed)) {
+        if (Seeds.hasSmallLogs(seed) || Seeds.hasQuietGroups(seed)) {
             segmentBytes = 1L << logs.between(13, 14); // The log must fill many segments.
         }
-        if (LogLimits.areSmall(seed) && !logs.once(3)) {
-            catchUpEntries = LogLimits.LONG_LOG_ENTRIES;
+        if (Seeds.hasSmallLogs(seed) && !logs.once(3)) {
+            catchUpEntries = Seeds.LONG_LOG_ENTRIES;
         }
         Chance crowds = Chance.of(seed, "crowds");
         int together = crowds.once(4) ? crowds.between(2, CROWD_MAX) : 1;
@@ -145,7 +145,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
         if (isMild && options.pause().compareTo(MILD_PAUSE_MIN) < 0) {
             sizes.put(Size.RATE, MILD_RATE); // No outage slows these clients, so the run would take long.
         }
-        if (Shards.exist(seed)) {
+        if (Seeds.hasShards(seed)) {
             sizes.put(Size.RATE, RATE_BESIDE_SHARDS);
         }
         return new Scenario(seed, sizes, options, chosen,
@@ -155,26 +155,6 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
     /** The value of {@code size}. */
     public int count(Size size) {
         return sizes.getOrDefault(size, 0);
-    }
-
-    /** The number of crowds that the clients form. The last crowd may be smaller. */
-    int crowds() {
-        return Math.ceilDiv(count(Size.CLIENTS), count(Size.CROWD));
-    }
-
-    /** Whether all faults are {@linkplain #MILD mild}. */
-    boolean isMild() {
-        return MILD.containsAll(faults);
-    }
-
-    /** The time of a tick of the members. */
-    Duration tick() {
-        return Duration.ofMillis(count(Size.TICK));
-    }
-
-    /** The minimum time after which a member without a leader campaigns. */
-    Duration electionTimeout() {
-        return tick().multipliedBy(options.electionTicks());
     }
 
     /**

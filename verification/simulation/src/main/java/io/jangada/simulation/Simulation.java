@@ -3,6 +3,18 @@ package io.jangada.simulation;
 
 import io.jangada.checker.history.InitialState;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.simulation.internal.aging.LongRun;
+import io.jangada.simulation.internal.cluster.ClusterRun;
+import io.jangada.simulation.internal.cluster.Disasters;
+import io.jangada.simulation.internal.kit.BrokenPromise;
+import io.jangada.simulation.internal.kit.Testbed;
+import io.jangada.simulation.internal.kit.Trace;
+import io.jangada.simulation.internal.operator.Operator;
+import io.jangada.simulation.internal.program.ProgramRun;
+import io.jangada.simulation.internal.repair.RepairRun;
+import io.jangada.simulation.internal.seed.Chance;
+import io.jangada.simulation.internal.servers.ServerRun;
+import io.jangada.simulation.internal.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -29,7 +41,7 @@ public final class Simulation {
     private Simulation(Scenario scenario) {
         this.scenario = scenario;
         SplittableRandom turns = Chance.of(scenario.seed(), "turns").generator();
-        loops = new VirtualEventLoops(() -> turns.nextInt(World.TURN_NANOS_MAX));
+        loops = new VirtualEventLoops(() -> turns.nextInt(Testbed.TURN_NANOS_MAX));
         trace = new Trace(loops.clock());
     }
 
@@ -53,7 +65,8 @@ public final class Simulation {
                     simulation.clusters.stream().mapToInt(ClusterRun::operationCount).sum(),
                     simulation.clusters.stream()
                             .mapToLong(one -> one.world().invariants().appliedCount()).sum());
-        } catch (RuntimeException | Error broken) {
+        } catch (RuntimeException | Error thrown) {
+            Throwable broken = thrown instanceof BrokenPromise seen ? Violation.of(seen) : thrown;
             return new Verdict.Broken(scenario, trace.hash(), trace.marks().counts(),
                     simulation.time(), String.valueOf(broken), broken, trace.lines());
         }

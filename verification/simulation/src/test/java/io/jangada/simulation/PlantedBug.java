@@ -4,6 +4,12 @@ package io.jangada.simulation;
 import static java.util.Comparator.comparingInt;
 
 import io.jangada.simulation.Simulation.Part;
+import io.jangada.simulation.internal.aging.LongRun;
+import io.jangada.simulation.internal.operator.Operator;
+import io.jangada.simulation.internal.program.ProgramRun;
+import io.jangada.simulation.internal.repair.RepairRun;
+import io.jangada.simulation.internal.seed.Seeds;
+import io.jangada.simulation.internal.servers.ServerRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,10 +36,10 @@ record PlantedBug(String name, String what, Set<Fault> faults, Runs runs, String
     private static final String FAULTS = "Faults: ";
     private static final Runs USUAL_RUNS = new Runs(Part.WORLD, 1, 1);
     private static final Map<String, Runs> RUNS_BY_LINE = Map.of(
-            "Groups: many", new Runs(Part.WORLD, Shards.FIRST_SEED, Shards.SEED_STEP),
-            "Groups: of a program", new Runs(Part.PROGRAM, ProgramRun.FIRST_SEED, Shards.SEED_STEP),
-            "Groups: operated", new Runs(Part.OPERATOR, Operator.FIRST_SEED, Shards.SEED_STEP),
-            "Groups: old", new Runs(Part.LONG_RUN, LongRun.FIRST_SEED, Shards.SEED_STEP),
+            "Groups: many", new Runs(Part.WORLD, Seeds.FIRST_WITH_SHARDS, Seeds.STEP),
+            "Groups: of a program", new Runs(Part.PROGRAM, ProgramRun.FIRST_SEED, Seeds.STEP),
+            "Groups: operated", new Runs(Part.OPERATOR, Operator.FIRST_SEED, Seeds.STEP),
+            "Groups: old", new Runs(Part.LONG_RUN, LongRun.FIRST_SEED, Seeds.STEP),
             "Groups: repaired", new Runs(Part.REPAIRS, RepairRun.ALONE_SEED, 1),
             "Groups: of whole servers", new Runs(Part.SERVERS, ServerRun.ALONE_SEED, 1));
     private static final String SCENARIO = "Scenario: ";

@@ -12,6 +12,14 @@ import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.internal.services.origin.Origin;
+import io.jangada.simulation.internal.kit.BrokenPromise;
+import io.jangada.simulation.internal.kit.Trace;
+import io.jangada.simulation.internal.seed.Seeds;
+import io.jangada.simulation.internal.world.Handshakes;
+import io.jangada.simulation.internal.world.OldMember;
+import io.jangada.simulation.internal.world.Seat;
+import io.jangada.simulation.internal.world.Shard;
+import io.jangada.simulation.internal.world.World;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -49,7 +57,7 @@ final class ScriptedWorld {
     /** As {@link #runShards(Script)}, in a scenario that {@code fits}. */
     static void runShards(Predicate<Scenario> fits, Script script) {
         World world = world(
-                LongStream.iterate(Shards.FIRST_SEED + SEED, seed -> seed + 1).filter(Shards::exist)
+                LongStream.iterate(Seeds.FIRST_WITH_SHARDS + SEED, seed -> seed + 1).filter(Seeds::hasShards)
                         .mapToObj(seed -> scenario(seed, 4)).filter(fits)
                         .filter(one -> one.options().preVote() && !one.options().leaseReads())
                         .findFirst().orElseThrow().withFaults(Set.of(Fault.PARTITION)));
@@ -82,7 +90,7 @@ final class ScriptedWorld {
     }
 
     private static void play(World world, Script script) {
-        Optional<Violation> broken = SharedThread.call(() -> {
+        Optional<BrokenPromise> broken = SharedThread.call(() -> {
             try {
                 script.play(world);
             } catch (IOException e) {

@@ -3,6 +3,11 @@ package io.jangada.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.simulation.internal.aging.LongRun;
+import io.jangada.simulation.internal.kit.Trace;
+import io.jangada.simulation.internal.operator.Operator;
+import io.jangada.simulation.internal.repair.RepairRun;
+import io.jangada.simulation.internal.seed.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -40,7 +45,7 @@ class SimulationTest {
     @Test
     void manyGroupsKeepEveryPromise() {
         Set<Fault> all = EnumSet.allOf(Fault.class);
-        Scenario scenario = Scenario.of(Shards.FIRST_SEED, all, Duration.ofSeconds(15))
+        Scenario scenario = Scenario.of(Seeds.FIRST_WITH_SHARDS, all, Duration.ofSeconds(15))
                 .withFaults(all).with(Size.VOTERS, 4).with(Size.LEARNERS, 0);
 
         assertThat(isKept(scenario)).contains("server group sleeps")

@@ -40,6 +40,36 @@ import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.error.EtcdError;
+import io.jangada.simulation.internal.check.Commits;
+import io.jangada.simulation.internal.check.RepeatedRejects;
+import io.jangada.simulation.internal.check.SteadyLeader;
+import io.jangada.simulation.internal.cluster.Contents;
+import io.jangada.simulation.internal.cluster.Disasters;
+import io.jangada.simulation.internal.cluster.Expiries;
+import io.jangada.simulation.internal.cluster.Survivor;
+import io.jangada.simulation.internal.faults.DiskDamage;
+import io.jangada.simulation.internal.faults.Flaps;
+import io.jangada.simulation.internal.faults.Nemesis;
+import io.jangada.simulation.internal.kit.BrokenPromise;
+import io.jangada.simulation.internal.kit.LogLimits;
+import io.jangada.simulation.internal.kit.MemberFiles;
+import io.jangada.simulation.internal.kit.Outage;
+import io.jangada.simulation.internal.kit.RarePoints;
+import io.jangada.simulation.internal.kit.Scenarios;
+import io.jangada.simulation.internal.kit.Trace;
+import io.jangada.simulation.internal.operator.OperatedCluster;
+import io.jangada.simulation.internal.operator.OperatedGroup;
+import io.jangada.simulation.internal.operator.OperatedHost;
+import io.jangada.simulation.internal.seed.Chance;
+import io.jangada.simulation.internal.seed.Seeds;
+import io.jangada.simulation.internal.shards.Outages;
+import io.jangada.simulation.internal.shards.ShardCalls;
+import io.jangada.simulation.internal.shards.ShardOperator;
+import io.jangada.simulation.internal.world.Placement;
+import io.jangada.simulation.internal.world.Seat;
+import io.jangada.simulation.internal.world.ServerProcess;
+import io.jangada.simulation.internal.world.Shard;
+import io.jangada.simulation.internal.world.World;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
 import io.jangada.wal.disk.DiskFile;
@@ -193,7 +223,7 @@ class SimulatorScenariosTest {
             Set<Long> deceived = new HashSet<>();
             shard.placement().hosts().stream().filter(host -> host != leads.memberId())
                     .forEach(host -> flaps.deceive(host, leads.memberId(), deceived));
-            world.runUntil(() -> false, world.scenario().electionTimeout());
+            world.runUntil(() -> false, Scenarios.electionTimeout(world.scenario()));
 
             assertThat(shard.leader().orElseThrow().node().status().term()).isEqualTo(leads.term());
             assertThat(deceived).hasSize(1);
@@ -290,7 +320,7 @@ class SimulatorScenariosTest {
 
             Shard shard = shardOfThree(world);
             Shard.Running leader = shard.leader().orElseThrow();
-            Runnable repair = Outage.ISOLATION.begin(world, shard, leader);
+            Runnable repair = Outages.begin(Outage.ISOLATION, world, shard, leader);
 
             await(world, "the leader steps down", () -> !leader.node().status().isLeader());
             repair.run();
@@ -457,18 +487,18 @@ class SimulatorScenariosTest {
      */
     @Test
     void acceptsAHandOverOnlyWithASlowStateMachineAndASmallLog() {
-        Predicate<Scenario> slow = SeedTuning::maySlowDown;
+        Predicate<Scenario> slow = one -> Seeds.hasSlowStateMachines(one.seed());
         Predicate<Scenario> small = scenario -> LogLimits.of(scenario).isDiskSmall();
         List<Message> handOver = List.of(new Message.TimeoutNow(1, 2, 2));
 
         assertThatNoException().isThrownBy(() -> changeLeader(slow.and(small), handOver));
 
         assertThatThrownBy(() -> changeLeader(slow.and(small), List.of()))
-                .isInstanceOf(Violation.class);
+                .isInstanceOf(BrokenPromise.class);
         assertThatThrownBy(() -> changeLeader(slow.and(small.negate()), handOver))
-                .isInstanceOf(Violation.class);
+                .isInstanceOf(BrokenPromise.class);
         assertThatThrownBy(() -> changeLeader(small.and(slow.negate()), handOver))
-                .isInstanceOf(Violation.class);
+                .isInstanceOf(BrokenPromise.class);
     }
 
     /**
@@ -544,7 +574,7 @@ class SimulatorScenariosTest {
         VirtualEventLoops loops = new VirtualEventLoops();
         SteadyLeader check = new SteadyLeader(scenario, loops.clock());
         check.elected(1, 2);
-        loops.runFor(scenario.electionTimeout().multipliedBy(2));
+        loops.runFor(Scenarios.electionTimeout(scenario).multipliedBy(2));
         check.leads(2);
         messages.forEach(check::arrived);
         check.elected(2, 3);
@@ -570,7 +600,7 @@ class SimulatorScenariosTest {
     }
 
     private static Expiries withCheckpointAtIndex2() {
-        Expiries expiries = new Expiries(History.builder(), new Marks(), () -> 0);
+        Expiries expiries = new Expiries(History.builder(), new RarePoints(), () -> 0);
         expiries.applied(InternalRaftRequest.newBuilder()
                 .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60)).build(),
                 new EntryId(1, 1), 1);
@@ -593,7 +623,7 @@ class SimulatorScenariosTest {
     @Test
     void shardThatMovesBackMayNeedASnapshot() {
         Predicate<Scenario> cutsForMemory = one -> one.options()
-                .catchUpEntries() >= LogLimits.LONG_LOG_ENTRIES && LogLimits.areSmall(one.seed())
+                .catchUpEntries() >= Seeds.LONG_LOG_ENTRIES && Seeds.hasSmallLogs(one.seed())
                 && !LogLimits.of(one).isDiskSmall();
         runShards(cutsForMemory, world -> {
             world.begin();

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation;
 
+import io.jangada.simulation.internal.servers.ServerRun;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

@@ -4,7 +4,7 @@ package io.jangada.simulation.internal.check;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.server.error.EtcdError;
-import io.jangada.simulation.internal.Stage;
+import io.jangada.simulation.internal.kit.Stage;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The checks that hold for all workloads. */
+/** Checks the promises about Raft's messages, logs and states, and about the clients' calls. */
 @NullMarked
 package io.jangada.simulation.internal.check;
 

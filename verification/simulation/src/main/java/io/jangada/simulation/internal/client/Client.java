@@ -9,9 +9,9 @@ import io.jangada.api.etcd.AuthenticateRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.server.error.EtcdError;
-import io.jangada.simulation.internal.Dice;
-import io.jangada.simulation.internal.Stage;
 import io.jangada.simulation.internal.check.CallChecks;
+import io.jangada.simulation.internal.kit.Stage;
+import io.jangada.simulation.internal.seed.Chance;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class Client {
 
     /** Drops the end of the token, as a careless copy does. */
     public void truncateToken() {
-        token = token.substring(0, stage.dice().between(1, token.length() - 1));
+        token = token.substring(0, stage.chance().between(1, token.length() - 1));
     }
 
     /** Closes all connections. */
@@ -82,7 +82,7 @@ public final class Client {
     public <Q extends Message, R> void openAtOnce(MethodDescriptor<Q, R> method,
             Consumer<Call<Q, R>> opened) {
         connect(connection -> opened
-                .accept(new Call<>(connection, method, metadata(stage.dice().once(2)))));
+                .accept(new Call<>(connection, method, metadata(stage.chance().once(2)))));
     }
 
     /** Retries an idempotent call until it succeeds. */
@@ -126,11 +126,11 @@ public final class Client {
 
     private <Q extends Message, R> void attempt(Connection connection,
             MethodDescriptor<Q, R> method, Q request, Consumer<Reply<R>> then) {
-        Dice dice = stage.dice();
+        Chance chance = stage.chance();
         long callNanos = stage.nanos();
-        boolean givesUp = isImpatient && dice.once(4);
-        boolean hasDeadline = givesUp && dice.once(2);
-        Duration patience = dice.span(Duration.ZERO, PATIENCE_MAX);
+        boolean givesUp = isImpatient && chance.once(4);
+        boolean hasDeadline = givesUp && chance.once(2);
+        Duration patience = chance.span(Duration.ZERO, PATIENCE_MAX);
         Call<Q, R> call = new Call<>(connection, method,
                 hasDeadline
                         ? metadata(true).add("grpc-timeout", patience.toNanos() + "n")
@@ -172,7 +172,7 @@ public final class Client {
     private void connect(Consumer<Connection> then) {
         if (connections.isEmpty() || connections.getLast().isOver()) {
             connections.add(new Connection(stage, stage.dial(id),
-                    stage.dice().oneOf(List.of(16 << 10, 64 << 10, 1 << 20))));
+                    stage.chance().oneOf(List.of(16 << 10, 64 << 10, 1 << 20))));
         }
         if (connections.getLast().isReady()) {
             then.accept(connections.getLast());

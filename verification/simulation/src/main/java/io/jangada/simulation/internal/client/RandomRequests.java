@@ -6,7 +6,7 @@ import io.jangada.checker.history.Compare;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
-import io.jangada.simulation.internal.Dice;
+import io.jangada.simulation.internal.seed.Chance;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,7 +14,7 @@ import java.util.List;
 public final class RandomRequests {
     private static final long TTL_SECONDS_MAX = 10;
 
-    private final Dice chance;
+    private final Chance chance;
     private final long id;
     private final long keyCount;
     private final KeyRange all;
@@ -23,7 +23,7 @@ public final class RandomRequests {
     private long seenRevision = 1;
 
     /** The keys begin with {@code key}. Lists and range deletions use {@code all}. */
-    public RandomRequests(Dice chance, long id, long keyCount, KeyRange all) {
+    public RandomRequests(Chance chance, long id, long keyCount, KeyRange all) {
         this.chance = chance;
         this.id = id;
         this.keyCount = keyCount;

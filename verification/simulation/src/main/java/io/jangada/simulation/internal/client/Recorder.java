@@ -11,7 +11,7 @@ import io.jangada.checker.history.Response;
 import io.jangada.checker.history.WatchRecorder;
 import io.jangada.checker.history.WatchRequest;
 import io.jangada.server.error.EtcdError;
-import io.jangada.simulation.internal.Stage;
+import io.jangada.simulation.internal.kit.Stage;
 import io.jangada.simulation.wire.EtcdWords;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -100,7 +100,7 @@ record Administration(Script root) {
                                 .build()))
                 .then(root.call(AuthGrpc.getAuthenticateMethod(),
                         AuthenticateRequest.newBuilder().setName(name)
-                                .setPassword(root.dice().oneOf(List.of(name, "new"))).build()))
+                                .setPassword(root.chance().oneOf(List.of(name, "new"))).build()))
                 .then(root.call(AuthGrpc.getRoleRevokePermissionMethod(),
                         AuthRoleRevokePermissionRequest.newBuilder().setRole(name)
                                 .setKey(permission().getKey())
@@ -159,7 +159,7 @@ record Administration(Script root) {
                 .then(root.call(AuthGrpc.getAuthStatusMethod(),
                         AuthStatusRequest.getDefaultInstance()))
                 .then(root.call(ClusterGrpc.getMemberListMethod(),
-                        MemberListRequest.newBuilder().setLinearizable(root.dice().once(2))
+                        MemberListRequest.newBuilder().setLinearizable(root.chance().once(2))
                                 .build()))
                 .then(root.call(LeaseGrpc.getLeaseLeasesMethod(),
                         LeaseLeasesRequest.getDefaultInstance()))

@@ -33,7 +33,7 @@ final class Contest {
 
     Job enter(Script script) {
         return script.withLease(TTL,
-                lease -> (script.dice().once(2) ? lock(script, lease) : campaign(script, lease))
+                lease -> (script.chance().once(2) ? lock(script, lease) : campaign(script, lease))
                         .then(script.revoke(lease)));
     }
 

@@ -3,9 +3,9 @@ package io.jangada.simulation.internal.workload;
 
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.server.error.EtcdError;
-import io.jangada.simulation.internal.Stage;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.Reply;
+import io.jangada.simulation.internal.kit.Stage;
 import java.time.Duration;
 
 /** A client logs in, and comes back shortly before or after its token expires. */
@@ -15,7 +15,7 @@ record IdleToken(Script script, Setup setup) {
 
     void start(Runnable done) {
         long begunNanos = script.stage().nanos();
-        Duration idle = script.dice().once(3) ? MARGIN : setup.tokenTtl().plus(MARGIN);
+        Duration idle = script.chance().once(3) ? MARGIN : setup.tokenTtl().plus(MARGIN);
         Job logIn = script.client()::logIn;
         logIn.then(script.pause(idle)).start(
                 () -> script.client().callOnce(KVGrpc.getRangeMethod(), Client.PROBE, reply -> {

@@ -5,9 +5,9 @@ import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
-import io.jangada.simulation.internal.Stage;
 import io.jangada.simulation.internal.client.Call;
 import io.jangada.simulation.internal.client.Client;
+import io.jangada.simulation.internal.kit.Stage;
 import java.time.Duration;
 import java.util.List;
 
@@ -36,10 +36,10 @@ final class LeaseHolder {
         return script.withLease(TTL, lease -> {
             LeaseHolder holder = new LeaseHolder(script, lease, askedNanos);
             return script
-                    .send(() -> script.batch("session/", script.dice().oneOf(List.of(1, 128)), 0,
+                    .send(() -> script.batch("session/", script.chance().oneOf(List.of(1, 128)), 0,
                             lease))
                     .beside(holder::keepAlive)
-                    .then(script.dice().once(3) ? holder::awaitExpiry : script.revoke(lease));
+                    .then(script.chance().once(3) ? holder::awaitExpiry : script.revoke(lease));
         });
     }
 

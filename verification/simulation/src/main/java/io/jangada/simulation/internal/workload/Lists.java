@@ -7,9 +7,9 @@ import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RangeStreamResponse;
 import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.Request;
-import io.jangada.simulation.internal.Dice;
 import io.jangada.simulation.internal.check.CallChecks;
 import io.jangada.simulation.internal.client.Call;
+import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.wire.EtcdWords;
 import java.util.List;
 
@@ -22,21 +22,21 @@ final class Lists {
     private Lists() {}
 
     static Job of(Script script) {
-        Dice dice = script.dice();
+        Chance chance = script.chance();
         Job worker = done -> script.client().open(KVGrpc.getRangeStreamMethod(),
                 call -> read(script, call, done));
         Job sorted = script.call(KVGrpc.getRangeMethod(),
-                EtcdWords.range(LIST).toBuilder().setSortOrderValue(dice.between(0, 2))
-                        .setSortTargetValue(dice.between(0, 4)).setKeysOnly(dice.once(2))
-                        .setLimit(dice.below(20)).setMinModRevision(dice.below(2)).build());
-        return script.send(() -> script.batch("jobs/", dice.between(20, 100), 4_000, 0))
+                EtcdWords.range(LIST).toBuilder().setSortOrderValue(chance.between(0, 2))
+                        .setSortTargetValue(chance.between(0, 4)).setKeysOnly(chance.once(2))
+                        .setLimit(chance.below(20)).setMinModRevision(chance.below(2)).build());
+        return script.send(() -> script.batch("jobs/", chance.between(20, 100), 4_000, 0))
                 .then(script.send(() -> script.put("schema", 40_000, 0)))
-                .then(worker.copies(dice.between(1, 6)).beside(script.send(() -> LIST))
+                .then(worker.copies(chance.between(1, 6)).beside(script.send(() -> LIST))
                         .beside(sorted))
-                .then(script.send(() -> dice.once(2)
-                        ? new Request.DeleteRange(LIST.range(), dice.once(2))
+                .then(script.send(() -> chance.once(2)
+                        ? new Request.DeleteRange(LIST.range(), chance.once(2))
                         : new Request.Txn(List.of(),
-                                dice.once(2)
+                                chance.once(2)
                                         ? List.of(LIST)
                                         : List.of(LIST,
                                                 new Request.DeleteRange(LIST.range(), false)),
@@ -46,7 +46,7 @@ final class Lists {
     private static void read(Script script, Call<RangeRequest, RangeStreamResponse> call,
             Runnable done) {
         long callNanos = script.stage().nanos();
-        boolean givesUp = script.dice().once(6);
+        boolean givesUp = script.chance().once(6);
         RangeResponse.Builder whole = RangeResponse.newBuilder();
         call.listen(part -> {
             whole.mergeFrom(part.getRangeResponse());

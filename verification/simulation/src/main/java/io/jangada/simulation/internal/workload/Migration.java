@@ -23,10 +23,10 @@ record Migration(Script script) {
 
     Job job() {
         Request.LeaseGrant grant = new Request.LeaseGrant(LEASE, TTL_SECONDS);
-        Request.Txn writes = script.batch("key", script.dice().between(1, 6), 0, LEASE);
+        Request.Txn writes = script.batch("key", script.chance().between(1, 6), 0, LEASE);
         Replay.Builder replay = Replay.newBuilder().setFirst(2).addRevisions(
                 Writes.newBuilder().addAllOps(EtcdWords.txn(writes).getSuccessList()));
-        if (script.dice().once(2)) {
+        if (script.chance().once(2)) {
             replay.addRevisions(Writes.newBuilder().setRevokedLease(LEASE));
         }
         List.of(grant, writes, new Request.LeaseRevoke(LEASE), new Request.Compact(2))

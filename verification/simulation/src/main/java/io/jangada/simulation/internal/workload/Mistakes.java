@@ -50,7 +50,7 @@ record Mistakes(Script root) {
         List<List<Job>> kinds = hasAuth
                 ? List.of(ofKeys(), ofCluster(), ofUsers(), ofRoles())
                 : List.of(ofKeys(), ofCluster());
-        Job one = done -> root.dice().oneOf(root.dice().oneOf(kinds)).start(done);
+        Job one = done -> root.chance().oneOf(root.chance().oneOf(kinds)).start(done);
         return one.copies(2 * kinds.size());
     }
 

@@ -6,7 +6,7 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.server.error.EtcdError;
-import io.jangada.simulation.internal.Dice;
+import io.jangada.simulation.internal.seed.Chance;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,16 +29,16 @@ record NestedWrites(Script root) {
     }
 
     private List<Node> branch(int depth) {
-        return Stream.generate(() -> node(depth)).limit(root.dice().between(1, 2 + depth)).toList();
+        return Stream.generate(() -> node(depth)).limit(root.chance().between(1, 2 + depth)).toList();
     }
 
     private Node node(int depth) {
-        Dice dice = root.dice();
-        if (depth > 0 && dice.once(2)) {
+        Chance chance = root.chance();
+        if (depth > 0 && chance.once(2)) {
             return txn(branch(depth - 1), branch(depth - 1));
         }
-        boolean isPut = dice.once(2);
-        Span span = isPut ? Span.oneKey(dice) : Span.random(dice);
+        boolean isPut = chance.once(2);
+        Span span = isPut ? Span.oneKey(chance) : Span.random(chance);
         RequestOp put = RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(span.key())).build();
         return new Node(isPut ? put : span.deletion(), List.of(new Write(span, isPut)), false);

@@ -40,8 +40,8 @@ record Renewals(Script script, long lease) {
                     call.cancel();
                 }
             }, status -> done.run());
-            for (int left = script.dice().once(5) ? 70 : 4; left > 0; left--) {
-                open.add(script.dice().once(4) ? script.unique() : lease);
+            for (int left = script.chance().once(5) ? 70 : 4; left > 0; left--) {
+                open.add(script.chance().once(4) ? script.unique() : lease);
                 call.send(request(open.getLast()));
             }
         });

@@ -7,12 +7,12 @@ import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
-import io.jangada.simulation.internal.Dice;
-import io.jangada.simulation.internal.Stage;
 import io.jangada.simulation.internal.check.CallChecks;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.Recorder;
 import io.jangada.simulation.internal.client.Reply;
+import io.jangada.simulation.internal.kit.Stage;
+import io.jangada.simulation.internal.seed.Chance;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -27,13 +27,13 @@ public record Script(Stage stage, Recorder recorder, Client client) {
         return new KeyRange(Bytes.utf8(prefix), Bytes.utf8(prefix + "~"));
     }
 
-    Dice dice() {
-        return stage.dice();
+    Chance chance() {
+        return stage.chance();
     }
 
     /** A positive number that no other call returns, in all likelihood. */
     long unique() {
-        return 1 + dice().below(Long.MAX_VALUE);
+        return 1 + chance().below(Long.MAX_VALUE);
     }
 
     Request.Put put(String key, int paddingBytes, long lease) {
@@ -82,7 +82,7 @@ public record Script(Stage stage, Recorder recorder, Client client) {
     }
 
     Job sleep(Duration max) {
-        return done -> stage.later(dice().span(Duration.ZERO, max), done);
+        return done -> stage.later(chance().span(Duration.ZERO, max), done);
     }
 
     /** Runs the job for a new lease, unless the grant fails. */

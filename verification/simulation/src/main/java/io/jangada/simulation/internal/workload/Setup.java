@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.workload;
 
-import io.jangada.simulation.internal.Dice;
+import io.jangada.simulation.internal.seed.Chance;
 import java.time.Duration;
 import java.util.List;
 
@@ -17,17 +17,17 @@ public record Setup(boolean hasAuth, String signMethod, Duration tokenTtl, Short
     static final Duration SHORT_TOKEN_TTL = Duration.ofSeconds(3);
 
     /** Public keys are rare, because they take much CPU time. So are shortages, because fewer promises hold under them. */
-    public static Setup random(Dice dice) {
-        boolean hasAuth = dice.once(2);
-        String method = dice.once(4) ? dice.oneOf(List.of("RS256", "ES256", "EdDSA")) : "HS256";
-        return new Setup(hasAuth, hasAuth && dice.once(3) ? method : SIMPLE_TOKENS,
-                dice.once(3) ? SHORT_TOKEN_TTL : Duration.ofMinutes(5),
-                dice.once(4) ? dice.oneOf(List.of(Shortage.values())) : Shortage.NONE);
+    public static Setup random(Chance chance) {
+        boolean hasAuth = chance.once(2);
+        String method = chance.once(4) ? chance.oneOf(List.of("RS256", "ES256", "EdDSA")) : "HS256";
+        return new Setup(hasAuth, hasAuth && chance.once(3) ? method : SIMPLE_TOKENS,
+                chance.once(3) ? SHORT_TOKEN_TTL : Duration.ofMinutes(5),
+                chance.once(4) ? chance.oneOf(List.of(Shortage.values())) : Shortage.NONE);
     }
 
     /** The heap that a server plans with. */
-    public long heapBytes(Dice dice) {
-        return shortage == Shortage.MEMORY ? Flood.HEAP_BYTES : dice.oneOf(List.of(64L, 96L)) << 20;
+    public long heapBytes(Chance chance) {
+        return shortage == Shortage.MEMORY ? Flood.HEAP_BYTES : chance.oneOf(List.of(64L, 96L)) << 20;
     }
 
     /** The flags for these settings. */

@@ -4,7 +4,7 @@ package io.jangada.simulation.internal.workload;
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.RequestOp;
-import io.jangada.simulation.internal.Dice;
+import io.jangada.simulation.internal.seed.Chance;
 
 /**
  * A range among a few keys, for models that compare ranges point by point. An even point is a key. An odd point stands for all keys between
@@ -17,14 +17,14 @@ record Span(int first, int end) {
     /** This end stands for no upper limit. */
     private static final int NO_END = 99;
 
-    static Span oneKey(Dice dice) {
-        int first = 2 * dice.between(0, KEY_COUNT - 1);
+    static Span oneKey(Chance chance) {
+        int first = 2 * chance.between(0, KEY_COUNT - 1);
         return new Span(first, first + 1);
     }
 
-    static Span random(Dice dice) {
-        Span key = oneKey(dice);
-        return dice.once(3) ? key : new Span(key.first, key.first + 2 * dice.between(1, 3));
+    static Span random(Chance chance) {
+        Span key = oneKey(chance);
+        return chance.once(3) ? key : new Span(key.first, key.first + 2 * chance.between(1, 3));
     }
 
     /** All keys from the first one on. */

@@ -12,8 +12,8 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.server.error.EtcdError;
-import io.jangada.simulation.internal.Dice;
 import io.jangada.simulation.internal.client.Reply;
+import io.jangada.simulation.internal.seed.Chance;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ final class Tenant {
 
     private final Script root;
     private final Script user;
-    private final Dice dice;
+    private final Chance chance;
     private final Map<Span, Permission.Type> granted = new LinkedHashMap<>();
     /** A change that has failed may still take effect at any time. */
     private boolean isCertain = true;
@@ -34,22 +34,22 @@ final class Tenant {
     Tenant(Script root, Script user) {
         this.root = root;
         this.user = user;
-        dice = root.dice();
+        chance = root.chance();
     }
 
     Job job() {
-        Job change = done -> (granted.isEmpty() || !dice.once(4) ? grant() : revoke()).start(done);
+        Job change = done -> (granted.isEmpty() || !chance.once(4) ? grant() : revoke()).start(done);
         Job probe = this::probe;
-        return change.then(probe.copies(2)).times(dice.between(2, 7));
+        return change.then(probe.copies(2)).times(chance.between(2, 7));
     }
 
     private Span span() {
-        return dice.once(8) ? Span.oneKey(dice).unbounded() : Span.random(dice);
+        return chance.once(8) ? Span.oneKey(chance).unbounded() : Span.random(chance);
     }
 
     private Job grant() {
         Span span = span();
-        Permission.Type type = dice.oneOf(TYPES);
+        Permission.Type type = chance.oneOf(TYPES);
         granted.put(span, type);
         Permission permission = Permission.newBuilder().setPermType(type).setKey(span.key())
                 .setRangeEnd(span.rangeEnd()).build();
@@ -58,7 +58,7 @@ final class Tenant {
     }
 
     private Job revoke() {
-        Span span = dice.oneOf(List.copyOf(granted.keySet()));
+        Span span = chance.oneOf(List.copyOf(granted.keySet()));
         granted.remove(span);
         return change(AuthGrpc.getRoleRevokePermissionMethod(),
                 AuthRoleRevokePermissionRequest.newBuilder().setRole(user.client().user())
@@ -79,7 +79,7 @@ final class Tenant {
         TxnRequest write = TxnRequest.newBuilder().addFailure(span.deletion()).build();
         TxnRequest nested = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestTxn(write)).build();
-        dice.oneOf(List.of(read, user.call(KVGrpc.getTxnMethod(), dice.once(2) ? write : nested,
+        chance.oneOf(List.of(read, user.call(KVGrpc.getTxnMethod(), chance.once(2) ? write : nested,
                 reply -> check(Permission.Type.WRITE, span, reply)))).start(done);
     }
 

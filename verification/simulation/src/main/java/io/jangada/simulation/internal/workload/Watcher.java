@@ -16,9 +16,9 @@ import io.jangada.checker.history.WatchResponse.Compacted;
 import io.jangada.checker.history.WatchResponse.Created;
 import io.jangada.checker.history.WatchResponse.Events;
 import io.jangada.checker.history.WatchResponse.Progress;
-import io.jangada.simulation.internal.Stage;
 import io.jangada.simulation.internal.client.Call;
 import io.jangada.simulation.internal.client.Client;
+import io.jangada.simulation.internal.kit.Stage;
 import io.jangada.simulation.wire.EtcdWords;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class Watcher {
         this.script = script;
         this.stage = script.stage();
         this.range = range;
-        isSlow = script.dice().once(5);
+        isSlow = script.chance().once(5);
     }
 
     /** Opens a stream. */
@@ -94,7 +94,7 @@ public final class Watcher {
 
         Attempt(Call<WatchRequest, WatchResponse> call) {
             this.call = call;
-            boolean prevKv = script.dice().once(3);
+            boolean prevKv = script.chance().once(3);
             recorder = script.recorder().watch(script.client(), range, nextRevision, prevKv,
                     suppressed);
             call.listen(this::received, this::ended);
@@ -120,7 +120,7 @@ public final class Watcher {
                 isLeaving = true;
                 call.send(WatchRequest.newBuilder()
                         .setCancelRequest(WatchCancelRequest.getDefaultInstance()).build());
-            } else if (isSlow && script.dice().once(10)) {
+            } else if (isSlow && script.chance().once(10)) {
                 call.pause();
                 hasPaused = true;
                 script.sleep(PAUSE_MAX).start(call::resume);

@@ -9,11 +9,11 @@ import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
-import io.jangada.simulation.internal.Dice;
-import io.jangada.simulation.internal.Stage;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.RandomRequests;
 import io.jangada.simulation.internal.client.Recorder;
+import io.jangada.simulation.internal.kit.Stage;
+import io.jangada.simulation.internal.seed.Chance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class Workloads {
     private static final Duration THINK_MAX = Duration.ofMillis(60);
 
     private final Stage stage;
-    private final Dice dice;
+    private final Chance chance;
     private final Recorder recorder;
     private final List<Client> clients = new ArrayList<>();
     private final List<String> unfinished = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class Workloads {
     public Workloads(Stage stage, Setup setup, HistoryBuilder history) {
         this.setup = setup;
         this.stage = stage;
-        dice = stage.dice();
+        chance = stage.chance();
         recorder = new Recorder(stage, history);
     }
 
@@ -78,7 +78,7 @@ public final class Workloads {
     public void intervene(long member) {
         Administration operator = new Administration(script(ROOT));
         start("INTERVENTION",
-                dice.once(2) ? operator.testAlarm(member) : operator.moveLeader(member));
+                chance.once(2) ? operator.testAlarm(member) : operator.moveLeader(member));
     }
 
     /** Watches all keys. The events tell the checker the order of the writes that have no response. */
@@ -95,8 +95,8 @@ public final class Workloads {
     /** Starts a client with small requests, and a few random applications. */
     public void startSome() {
         start(Kind.SMALL_REQUESTS.name(), job(Kind.SMALL_REQUESTS));
-        for (int left = dice.between(1, 3); left > 0; left--) {
-            Kind kind = dice.oneOf(Stream.of(Kind.values()).filter(this::fitsSetup).toList());
+        for (int left = chance.between(1, 3); left > 0; left--) {
+            Kind kind = chance.oneOf(Stream.of(Kind.values()).filter(this::fitsSetup).toList());
             start(kind.name(), job(kind));
         }
     }
@@ -134,7 +134,7 @@ public final class Workloads {
 
     private Script application() {
         Script script = script(USER);
-        if (dice.once(3)) {
+        if (chance.once(3)) {
             script.client().becomeImpatient();
         }
         return script;
@@ -177,26 +177,26 @@ public final class Workloads {
 
     /** The member sheds the other calls of the same connection too, wherever they are. */
     private Job flood(Script script) {
-        return dice.oneOf(List.of(smallRequests(script), batches(script), Lists.of(script)))
+        return chance.oneOf(List.of(smallRequests(script), batches(script), Lists.of(script)))
                 .beside(script.sleep(THINK_MAX.multipliedBy(5)).then(new Flood(script).job()));
     }
 
     private Job smallRequests(Script script) {
-        var requests = new RandomRequests(dice, script.client().id(), KEY_COUNT,
+        var requests = new RandomRequests(chance, script.client().id(), KEY_COUNT,
                 Script.under("key"));
         Job one = done -> script.send(requests.next(), response -> {
             requests.learn(response);
             done.run();
         });
-        return one.then(script.sleep(THINK_MAX)).times(dice.between(4, 12)).copies(2);
+        return one.then(script.sleep(THINK_MAX)).times(chance.between(4, 12)).copies(2);
     }
 
     /** Uses a key outside the user's permission. */
     private Job forbidden(Script script) {
         Request.Put put = script.put("Secret", 0, 0);
-        Request.Op op = dice.oneOf(List.of(put, new Request.Range(put.key()),
+        Request.Op op = chance.oneOf(List.of(put, new Request.Range(put.key()),
                 new Request.DeleteRange(KeyRange.of(put.key()), true)));
-        Request request = dice.once(2) ? op : new Request.Txn(List.of(), List.of(), List.of(op));
+        Request request = chance.once(2) ? op : new Request.Txn(List.of(), List.of(), List.of(op));
         return done -> script.send(request, response -> {
             if (setup.hasAuth() && response instanceof Response.Done) {
                 throw stage.broken("a user needs a permission", USER + " has sent " + request);
@@ -221,10 +221,10 @@ public final class Workloads {
         return done -> {
             List<Watcher> watchers = Stream
                     .generate(() -> new Watcher(agents, KeyRange.of(Bytes.utf8("config")),
-                            dice.once(8)
-                                    ? Set.of(dice.oneOf(List.of(Event.Kind.values())))
+                            chance.once(8)
+                                    ? Set.of(chance.oneOf(List.of(Event.Kind.values())))
                                     : Set.of()))
-                    .limit(dice.between(2, 10)).toList();
+                    .limit(chance.between(2, 10)).toList();
             watchers.forEach(Watcher::begin);
             publish.then(Job.all(watchers.stream().<Job>map(watcher -> watcher::finish).toList()))
                     .start(done);

@@ -1,9 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.simulation;
-
-import java.io.IOException;
-
-/** One of the actions from which a run draws at random. */
-interface Step {
-    void make() throws IOException;
-}

@@ -1,0 +1,119 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.simulation.internal.operator;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.simulation.internal.check.LogSpace;
+import io.jangada.simulation.internal.kit.BrokenPromise;
+import io.jangada.simulation.internal.kit.MemberFiles;
+import io.jangada.simulation.internal.kit.Testbed;
+import io.jangada.wal.Wal;
+import io.jangada.wal.WalConfig;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.WalRecovery;
+import io.jangada.wal.disk.DiskFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The promises that an {@link OperatedCluster} keeps while its faults last. The simulator's own knowledge of the faults decides who is
+ * healthy.
+ */
+record OperatorChecks(OperatedCluster cluster) {
+    /** A stalled leader hands over after 5 s, and a write that it has taken ends after 7 s. Both may happen again with the next leader. */
+    private static final Duration SERVES_WITHIN = Duration.ofSeconds(30);
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    /** Whether a majority of the voters can store entries. A member with a blocked apply thread still does that. */
+    boolean hasMajority(OperatedGroup group) {
+        return group.membership().isMajority(id -> cluster.host(id).node(group).isPresent()
+                && (cluster.host(id).works()
+                        || cluster.host(id).state() == OperatedHost.State.APPLY_BLOCKED));
+    }
+
+    /** Checks a group that had a majority before {@code call}. */
+    void keepsMajority(OperatedGroup group, String call) {
+        if (!hasMajority(group)) {
+            throw new BrokenPromise("no call takes a majority", call + " has left " + describe(group));
+        }
+    }
+
+    /** Writes at the leader of {@code group} until that succeeds, as long as a majority is healthy. Returns whether it has succeeded. */
+    boolean serves(OperatedGroup group, Bytes command) {
+        long endNanos = cluster.nanos() + SERVES_WITHIN.toNanos();
+        while (group.membership().isMajority(id -> isHealthy(cluster.host(id), group))) {
+            Optional<RaftNode<Long>> leader = cluster.leader(group);
+            if (leader.isPresent() && cluster.result(leader.get().propose(command),
+                    "a write to " + group) instanceof ProposalResult.Applied<Long> applied) {
+                group.acknowledged(applied.result());
+                return true;
+            }
+            if (cluster.nanos() > endNanos) {
+                throw new BrokenPromise("a healthy majority serves", "no write within "
+                        + SERVES_WITHIN.toSeconds() + " s in " + describe(group));
+            }
+            cluster.time.runFor(RETRY);
+        }
+        return false;
+    }
+
+    /* A host that has lost its disk may need each other member to learn that a group is new. */
+    private boolean isHealthy(OperatedHost host, OperatedGroup group) {
+        return host.works() && host.node(group)
+                .filter(node -> !host.wasWiped() || !GroupInternals.of(node).hasLostData()
+                        || group.hosts.stream().allMatch(id -> cluster.host(id).works()))
+                .isPresent();
+    }
+
+    /** Checks the bound of ADR 15. A group cannot release the entries that it has not applied, nor any while it is stopped. */
+    void logKeepsItsBound(OperatedHost host) throws IOException {
+        long bytes = 0;
+        long lastBytes = 0;
+        for (String name : host.disk().list(MemberFiles.LOG).stream().sorted().toList()) {
+            if (LogSpace.isSegment(Path.of(name))) {
+                try (DiskFile file = host.disk().open(MemberFiles.LOG.resolve(name))) {
+                    bytes += lastBytes;
+                    lastBytes = file.bytes();
+                }
+            }
+        }
+        long excessBytes = bytes - OperatedHost.LOG_BYTES_MAX - 4 * Testbed.SEGMENT_BYTES;
+        if (excessBytes > 0 && excessBytes > 4 * keptBytes(host)) {
+            throw new BrokenPromise("the log keeps its bound",
+                    "host " + host.id + " has " + bytes + " bytes of closed segments, and "
+                            + keptBytes(host)
+                            + " bytes of entries that no snapshot frees");
+        }
+    }
+
+    private long keptBytes(OperatedHost host) throws IOException {
+        long bytes = 0;
+        for (WalRecovery.Group stored : Wal.read(host.disk().copy(), MemberFiles.LOG,
+                WalConfig.DEFAULT, new WalIdentity(Testbed.CLUSTER_ID, host.id))) {
+            long applied = cluster.groups().stream()
+                    .filter(group -> group.number == stored.group() && host.works())
+                    .flatMap(group -> host.node(group).stream())
+                    .mapToLong(node -> node.status().applied()).sum();
+            bytes += stored.entries().stream().filter(entry -> entry.index() > applied)
+                    .mapToLong(entry -> LogSpace.RECORD_BYTES + entry.data().size()).sum();
+        }
+        return bytes;
+    }
+
+    String describe(OperatedGroup group) {
+        return group + " with " + group.membership().confState() + ": " + group.hosts.stream()
+                .map(cluster::host)
+                .map(host -> "host " + host.id + " is " + host.state() + ", " + host.node(group)
+                        .map(RaftNode::status)
+                        .map(status -> "leader=%s term=%s applied=%s last=%s votes=%s %s".formatted(
+                                status.leader(), status.term(), status.applied(), status.last(),
+                                status.votes(), status.confState()))
+                        .orElse("not running"))
+                .collect(Collectors.joining("; "));
+    }
+}
