@@ -8,6 +8,7 @@ import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.StartException;
+import io.jangada.server.apply.Applier;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.internal.Sizes;
@@ -32,6 +33,8 @@ final class ServerMachine {
     private record Running(MemberLoops loops, Network network, AssembledMember member,
             ListeningSocket port) {}
 
+    private record Release(int stateVersion) implements Tuning {}
+
     final long id;
     private final Testbed bed;
     private final LoopbackHub hub;
@@ -53,12 +56,17 @@ final class ServerMachine {
     }
 
     void start() {
+        start(Applier.VERSION);
+    }
+
+    /** Starts a server that knows no later version of the state. */
+    void start(int stateVersion) {
         bed.tell(this + " starts");
         MemberLoops loops = new MemberLoops(bed.time, config.name(), 1);
         Network network = hub.join(id, loops.loop("peers", this::failed));
         var home = new VirtualHome(DataDirectory.Identity.of(config), disk, state, network,
                 bed.chance.generator());
-        var platform = new VirtualPlatform(config, loops, home, sizes, Tuning.NONE);
+        var platform = new VirtualPlatform(config, loops, home, sizes, new Release(stateVersion));
         var member = new AssembledMember(config, options, platform, VirtualPlatform.STOPS);
         var netty = new NettyLoop(loops.loop("clients", this::failed), loops.clock());
         process = new Running(loops, network, member,

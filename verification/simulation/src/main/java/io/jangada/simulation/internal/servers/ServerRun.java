@@ -6,6 +6,7 @@ import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.InitialState;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.server.apply.Applier;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagSyntaxException;
@@ -75,7 +76,7 @@ public final class ServerRun implements Stage {
     private boolean isDropping;
 
     public ServerRun(Scenario scenario, Trace trace) {
-        this(scenario, Setup.random(Chance.of(scenario.seed() % ALONE_SEED, "setup")), trace);
+        this(scenario, Setup.random(Chance.of(scenario.seed() % ALONE_SEED, "setup"), scenario.faults().contains(Fault.UPGRADE)), trace);
     }
 
     ServerRun(Scenario scenario, Setup setup, Trace trace) {
@@ -144,9 +145,10 @@ public final class ServerRun implements Stage {
     }
 
     private void prepare() {
-        machines.forEach(ServerMachine::start);
+        machines.getFirst().start(setup.firstVersion());
+        machines.stream().skip(1).forEach(ServerMachine::start);
         awaitHealth();
-        if (chance.once(4)) {
+        if (setup.firstVersion() == Applier.VERSION && chance.once(4)) {
             workloads.migrate();
             awaitWorkloads();
         }

@@ -3,6 +3,7 @@ package io.jangada.simulation.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.apply.Applier;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.Simulation;
@@ -25,7 +26,7 @@ class ServerRunTest {
     void explainsBothKeysOfAWaiterThatLogsInAgain() {
         Scenario scenario = Scenario.of(ServerRun.ALONE_SEED, EnumSet.noneOf(Fault.class),
                 Duration.ofSeconds(10));
-        var setup = new Setup(true, Setup.SIMPLE_TOKENS, Duration.ofMinutes(5), Shortage.NONE);
+        var setup = new Setup(true, Setup.SIMPLE_TOKENS, Duration.ofMinutes(5), Shortage.NONE, Applier.VERSION);
         var trace = new Trace(() -> 0);
 
         new ServerRun(scenario, setup, trace).play(LockScripts::endTokenOfWaiter);
