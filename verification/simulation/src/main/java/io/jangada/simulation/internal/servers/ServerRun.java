@@ -5,6 +5,7 @@ import io.jangada.checker.history.History;
 import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.InitialState;
 import io.jangada.network.LoopbackHub;
+import io.jangada.raft.model.Message;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.config.ConfigException;
@@ -86,8 +87,10 @@ public final class ServerRun implements Stage {
         bed = new Testbed(scenario.seed() % ALONE_SEED, "servers", trace);
         chance = bed.chance;
         long latencyNanos = chance.nanos(LATENCY_MIN, PEER_LATENCY_MAX);
-        hub = new LoopbackHub((parcel, deliver, lose) -> bed.wires
-                .schedule(isDropping ? lose : deliver, latencyNanos));
+        hub = new LoopbackHub((parcel, deliver, lose) -> {
+            parcel.message().ifPresent(this::sent);
+            bed.wires.schedule(isDropping ? lose : deliver, latencyNanos);
+        });
         clientLoop = new NettyLoop(bed.wires, bed.time.clock());
         machines = IntStream.rangeClosed(1, MEMBER_COUNT).mapToObj(this::machine).toList();
         workloads = new Workloads(this, setup, history);
@@ -121,6 +124,13 @@ public final class ServerRun implements Stage {
                     new Sizes(2 * heapBytes, heapBytes, 2));
         } catch (FlagSyntaxException | ConfigException wrong) {
             throw new IllegalStateException(wrong);
+        }
+    }
+
+    /* A follower never learns the results of its writes that a snapshot covers, as in etcd. With a short log, that needs no other fault. */
+    private void sent(Message message) {
+        if (message instanceof Message.InstallSnapshot) {
+            troubleEndNanos.merge(Trouble.FAULT, nanos(), Math::max);
         }
     }
 
