@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A seed gives the same run each time. That includes another JVM, in which hash codes and the order of sets differ. */
+/** A seed gives the same run each time. That includes another JVM, in which the heap, hash codes and the order of sets differ. */
 @Tag("thorough")
 class DeterminismTest {
     private static final int SEEDS = 6;
@@ -33,7 +33,7 @@ class DeterminismTest {
         Path output = directory.resolve("output");
         Process java = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-cp",
+                "-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp",
                 System.getProperty("java.class.path"), TraceHashes.class.getName(),
                 Integer.toString(SEEDS))
                 .redirectError(directory.resolve("log").toFile())

@@ -77,7 +77,8 @@ public final class ServerRun implements Stage {
     private boolean isDropping;
 
     public ServerRun(Scenario scenario, Trace trace) {
-        this(scenario, Setup.random(Chance.of(scenario.seed() % ALONE_SEED, "setup"), scenario.faults().contains(Fault.UPGRADE)), trace);
+        this(scenario, Setup.random(Chance.of(scenario.seed() % ALONE_SEED, "setup"),
+                scenario.faults().contains(Fault.UPGRADE)), trace);
     }
 
     ServerRun(Scenario scenario, Setup setup, Trace trace) {

@@ -12,7 +12,8 @@ import java.util.List;
  * @param signMethod the method that signs JWTs, or {@link #SIMPLE_TOKENS}
  * @param firstVersion the newest version of the state that one server knows until it restarts
  */
-public record Setup(boolean hasAuth, String signMethod, Duration tokenTtl, Shortage shortage, int firstVersion) {
+public record Setup(boolean hasAuth, String signMethod, Duration tokenTtl, Shortage shortage,
+        int firstVersion) {
 
     /** The tokens are not signed. */
     public static final String SIMPLE_TOKENS = "";
@@ -22,7 +23,9 @@ public record Setup(boolean hasAuth, String signMethod, Duration tokenTtl, Short
     public static Setup random(Chance chance, boolean mayUpgrade) {
         boolean hasAuth = chance.once(2);
         String method = chance.once(4) ? chance.oneOf(List.of("RS256", "ES256", "EdDSA")) : "HS256";
-        Shortage shortage = chance.once(4) ? chance.oneOf(List.of(Shortage.values())) : Shortage.NONE;
+        Shortage shortage = chance.once(4)
+                ? chance.oneOf(List.of(Shortage.values()))
+                : Shortage.NONE;
         // With little memory, older versions revoke a lease in several revisions, which the checker cannot explain.
         boolean upgrades = mayUpgrade && shortage != Shortage.MEMORY && chance.once(6);
         return new Setup(hasAuth, hasAuth && chance.once(3) ? method : SIMPLE_TOKENS,
@@ -32,7 +35,9 @@ public record Setup(boolean hasAuth, String signMethod, Duration tokenTtl, Short
 
     /** The heap that a server plans with. */
     public long heapBytes(Chance chance) {
-        return shortage == Shortage.MEMORY ? Flood.HEAP_BYTES : chance.oneOf(List.of(64L, 96L)) << 20;
+        return shortage == Shortage.MEMORY
+                ? Flood.HEAP_BYTES
+                : chance.oneOf(List.of(64L, 96L)) << 20;
     }
 
     /** The flags for these settings. */

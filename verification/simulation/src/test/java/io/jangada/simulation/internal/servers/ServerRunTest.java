@@ -26,7 +26,8 @@ class ServerRunTest {
     void explainsBothKeysOfAWaiterThatLogsInAgain() {
         Scenario scenario = Scenario.of(ServerRun.ALONE_SEED, EnumSet.noneOf(Fault.class),
                 Duration.ofSeconds(10));
-        var setup = new Setup(true, Setup.SIMPLE_TOKENS, Duration.ofMinutes(5), Shortage.NONE, Applier.VERSION);
+        var setup = new Setup(true, Setup.SIMPLE_TOKENS, Duration.ofMinutes(5), Shortage.NONE,
+                Applier.VERSION);
         var trace = new Trace(() -> 0);
 
         new ServerRun(scenario, setup, trace).play(LockScripts::endTokenOfWaiter);
