@@ -193,7 +193,7 @@ class ArrowsTest {
     @Test
     void partsOfSimulationUseOnlyTheValuesOfItsFirstPackage() {
         DescribedPredicate<JavaClass> values = belongToAnyOf(Scenario.class, Fault.class,
-                Size.class);
+                Size.class).onResultOf(JavaClass::getBaseComponentType);
         noClasses().that().resideInAPackage("io.jangada.simulation.*..").should()
                 .dependOnClassesThat(resideInAPackage("io.jangada.simulation")
                         .and(DescribedPredicate.not(values)))
@@ -201,7 +201,8 @@ class ArrowsTest {
         noClasses().that(values).should()
                 .dependOnClassesThat(resideInAPackage("io.jangada.simulation..")
                         .and(DescribedPredicate.not(
-                                values.or(resideInAPackage("io.jangada.simulation.internal.seed")))))
+                                values.or(
+                                        resideInAPackage("io.jangada.simulation.internal.seed")))))
                 .check(House.CLASSES);
     }
 

@@ -57,7 +57,8 @@ final class ScriptedWorld {
     /** As {@link #runShards(Script)}, in a scenario that {@code fits}. */
     static void runShards(Predicate<Scenario> fits, Script script) {
         World world = world(
-                LongStream.iterate(Seeds.FIRST_WITH_SHARDS + SEED, seed -> seed + 1).filter(Seeds::hasShards)
+                LongStream.iterate(Seeds.FIRST_WITH_SHARDS + SEED, seed -> seed + 1)
+                        .filter(Seeds::hasShards)
                         .mapToObj(seed -> scenario(seed, 4)).filter(fits)
                         .filter(one -> one.options().preVote() && !one.options().leaseReads())
                         .findFirst().orElseThrow().withFaults(Set.of(Fault.PARTITION)));

@@ -23,8 +23,9 @@ final class Acknowledged {
     /** Checks the result of a write against all others. Results may arrive in any order. */
     void add(int inGeneration, String journal) {
         if (inGeneration != generation) {
-            throw new BrokenPromise("a group has one history", "a member of generation " + generation
-                    + " acknowledges " + end(journal) + " in generation " + inGeneration);
+            throw new BrokenPromise("a group has one history",
+                    "a member of generation " + generation
+                            + " acknowledges " + end(journal) + " in generation " + inGeneration);
         }
         if (journal.startsWith(longest)) {
             longest = journal;

@@ -182,7 +182,8 @@ final class AgingHost {
             GroupConfig listed = host().groups().stream().filter(one -> one.group() == group.number)
                     .findFirst()
                     .orElseThrow(
-                            () -> new BrokenPromise(JOINS, "host " + id + " does not list " + group))
+                            () -> new BrokenPromise(JOINS,
+                                    "host " + id + " does not list " + group))
                     .config().build();
             configs.put(group, bed.chance.once(2)
                     ? group.config(GroupStart.NEW, List.of(id))

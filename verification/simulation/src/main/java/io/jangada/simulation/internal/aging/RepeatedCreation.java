@@ -42,7 +42,8 @@ record RepeatedCreation(AgingCluster cluster, AgingGroup group) {
         cluster.bed.time.runFor(REPORTS_WITHIN);
         if (host.node(group).stream().flatMap(node -> node.details().problems().stream())
                 .noneMatch(problem -> problem.kind().equals(GroupProblem.OUTNUMBERED))) {
-            throw new BrokenPromise("a repeated creation works or says why", cluster.describe(group));
+            throw new BrokenPromise("a repeated creation works or says why",
+                    cluster.describe(group));
         }
         host.leave(group);
         host.joinAlone(group);

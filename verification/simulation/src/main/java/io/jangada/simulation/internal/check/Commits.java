@@ -126,8 +126,10 @@ public final class Commits {
     public void elected(long winner, long term, Set<Long> voted) {
         leaders.put(term, winner);
         if (possible(Long.MAX_VALUE).stream().noneMatch(conf -> isQuorum(conf, voted))) {
-            throw new BrokenPromise("elected by a quorum", "member " + winner + " leads in term " + term
-                    + " by the votes of " + voted + ", in none of " + possible(Long.MAX_VALUE));
+            throw new BrokenPromise("elected by a quorum",
+                    "member " + winner + " leads in term " + term
+                            + " by the votes of " + voted + ", in none of "
+                            + possible(Long.MAX_VALUE));
         }
     }
 

@@ -34,7 +34,8 @@ public final class CounterHistory {
     /** Called when the first member applies an entry with {@code command}. */
     public void applied(Bytes command) {
         if (!proposed.contains(command)) {
-            throw new BrokenPromise("groups never mix", command.toUtf8() + " was for another group");
+            throw new BrokenPromise("groups never mix",
+                    command.toUtf8() + " was for another group");
         }
         if (places.put(command, places.size() + 1L) != null) {
             throw new BrokenPromise("one write makes one entry",
@@ -50,7 +51,8 @@ public final class CounterHistory {
 
     private void checkRefusal(Bytes command) {
         if (refused.contains(command) && places.containsKey(command)) {
-            throw new BrokenPromise("a refused write has no effect", command.toUtf8() + " is applied");
+            throw new BrokenPromise("a refused write has no effect",
+                    command.toUtf8() + " is applied");
         }
     }
 

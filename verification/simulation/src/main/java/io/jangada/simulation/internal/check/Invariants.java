@@ -110,7 +110,8 @@ public final class Invariants implements WatchedMachine.Listener {
             remember(seen);
             return seen;
         }
-        BrokenPromise seen = broken("nothing unexpected", "member " + member + " failed: " + failure);
+        BrokenPromise seen = broken("nothing unexpected",
+                "member " + member + " failed: " + failure);
         seen.initCause(failure);
         return seen;
     }

@@ -46,7 +46,8 @@ public final class SteadyLeader {
         this.clock = clock;
         applies = HARMLESS.containsAll(scenario.faults());
         maySleep = Seeds.hasQuietGroups(scenario.seed()) || Seeds.hasShards(scenario.seed());
-        mayHandOver = LogLimits.of(scenario).isDiskSmall() && Seeds.hasSlowStateMachines(scenario.seed());
+        mayHandOver = LogLimits.of(scenario).isDiskSmall()
+                && Seeds.hasSlowStateMachines(scenario.seed());
         electionTimeoutNanos = Scenarios.electionTimeout(scenario).toNanos();
     }
 

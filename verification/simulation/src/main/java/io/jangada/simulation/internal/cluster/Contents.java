@@ -18,7 +18,8 @@ import java.util.List;
  * @param historyHash the hash of the revisions from {@code compactRevision} on; 0 if all earlier
  *     revisions are compacted
  */
-public record Contents(long revision, long compactRevision, long historyHash, List<KeyValue> keyValues,
+public record Contents(long revision, long compactRevision, long historyHash,
+        List<KeyValue> keyValues,
         List<Lease> leases) {
 
     public Contents {

@@ -28,7 +28,8 @@ import java.util.function.Predicate;
  */
 public final class Nemesis {
     /** The rare points for the kinds of partitions in {@link #partition}. */
-    private static final List<RarePoints.Point> PARTITIONS = List.of(RarePoints.Point.PARTITION_OF_ALL,
+    private static final List<RarePoints.Point> PARTITIONS = List.of(
+            RarePoints.Point.PARTITION_OF_ALL,
             RarePoints.Point.PARTITION_FROM_ONE, RarePoints.Point.PARTITION_TO_ONE,
             RarePoints.Point.PARTITION_WITH_A_BRIDGE);
     private static final Duration LOOK = Duration.ofMillis(100);

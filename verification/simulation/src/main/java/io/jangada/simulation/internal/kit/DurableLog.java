@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param changes the indexes of its changes of membership
  * @param applicable the entries that a state machine gets: all but the empty ones of new leaders
  */
-public record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries, List<Long> changes,
+public record DurableLog(HardState hardState, EntryId begin, List<EntryId> entries,
+        List<Long> changes,
         List<EntryId> applicable) {
 
     private static final DurableLog EMPTY = new DurableLog(HardState.EMPTY, EntryId.ZERO,

@@ -14,7 +14,8 @@ import io.jangada.simulation.internal.seed.Seeds;
  * @param diskBytes the size of the log files above which members discard applied entries
  */
 public record LogLimits(long memoryBytes, long diskBytes) {
-    public static final LogLimits DEFAULT = new LogLimits(GroupLimits.DEFAULT.logBytesMax(), 1L << 30);
+    public static final LogLimits DEFAULT = new LogLimits(GroupLimits.DEFAULT.logBytesMax(),
+            1L << 30);
 
     public static LogLimits of(Scenario scenario) {
         if (!Seeds.hasSmallLogs(scenario.seed())) {

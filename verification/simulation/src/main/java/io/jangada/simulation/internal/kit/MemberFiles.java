@@ -45,7 +45,8 @@ public final class MemberFiles {
     }
 
     /** Reads the log of {@code group} on {@code disk}. Returns nothing if the log is damaged or unreadable. */
-    public static Optional<DurableLog> durable(Scenario scenario, long id, MemoryDisk disk, long group) {
+    public static Optional<DurableLog> durable(Scenario scenario, long id, MemoryDisk disk,
+            long group) {
         return DurableLog.read(disk, LOG, wal(scenario), new WalIdentity(CLUSTER, id), group);
     }
 

@@ -96,7 +96,8 @@ public final class Wires implements Courier {
     /** The group of the message that is being sent. A parcel does not name it. */
     private long sendingGroup;
 
-    public Wires(EventLoop loop, Clock clock, Scenario scenario, LongFunction<Invariants> invariants,
+    public Wires(EventLoop loop, Clock clock, Scenario scenario,
+            LongFunction<Invariants> invariants,
             InterruptFlags flags, Trace trace) {
         this.flags = flags;
         this.loop = loop;

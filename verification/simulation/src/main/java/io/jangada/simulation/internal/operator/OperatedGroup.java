@@ -40,7 +40,8 @@ public final class OperatedGroup {
     private AppliedMembership membership;
     private long acknowledgedCount;
 
-    public OperatedGroup(long number, int generation, List<Long> founders, Map<Long, Integer> priorities) {
+    public OperatedGroup(long number, int generation, List<Long> founders,
+            Map<Long, Integer> priorities) {
         this.number = number;
         this.generation = generation;
         this.priorities = priorities;

@@ -146,7 +146,8 @@ public final class OperatedHost {
             MemberLoops loops = new MemberLoops(cluster.time, Long.toString(id), 1);
             process = new Running(loops, cluster.builder(id).disk(disk).loops(loops)
                     .logDiskBytesMax(LOG_BYTES_MAX)
-                    .wal(new WalConfig(Testbed.SEGMENT_BYTES, 2 * Testbed.COMMAND_BYTES_MAX, Testbed.SEGMENT_BYTES / 2))
+                    .wal(new WalConfig(Testbed.SEGMENT_BYTES, 2 * Testbed.COMMAND_BYTES_MAX,
+                            Testbed.SEGMENT_BYTES / 2))
                     .open(), new TreeMap<>());
         }
         process.loops().wake();
@@ -195,7 +196,8 @@ public final class OperatedHost {
                 .builder(group.number, how,
                         cluster.members(group,
                                 how == GroupStart.NEW ? group.founders : group.hosts))
-                .limits(GroupLimits.DEFAULT.withProposalBytesMax(Testbed.COMMAND_BYTES_MAX)).build();
+                .limits(GroupLimits.DEFAULT.withProposalBytesMax(Testbed.COMMAND_BYTES_MAX))
+                .build();
         if (kept.put(group.number, group) == null) {
             if (founds) {
                 running.host().declareNew(group.number);

@@ -267,7 +267,8 @@ public final class Operator {
             host.repair();
             cluster.time.runFor(PAUSE_MAX);
             its.stream().filter(group -> !isWhole(group)).findFirst().ifPresent(group -> {
-                throw new BrokenPromise("a host with a new disk is repaired", checks.describe(group));
+                throw new BrokenPromise("a host with a new disk is repaired",
+                        checks.describe(group));
             });
         }
     }

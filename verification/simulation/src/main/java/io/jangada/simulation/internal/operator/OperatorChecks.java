@@ -39,7 +39,8 @@ record OperatorChecks(OperatedCluster cluster) {
     /** Checks a group that had a majority before {@code call}. */
     void keepsMajority(OperatedGroup group, String call) {
         if (!hasMajority(group)) {
-            throw new BrokenPromise("no call takes a majority", call + " has left " + describe(group));
+            throw new BrokenPromise("no call takes a majority",
+                    call + " has left " + describe(group));
         }
     }
 

@@ -154,7 +154,8 @@ final class ProgramHost {
         node().addObserver(new RaftObserver() {
             @Override
             public void membersDiffer(StateComparison comparison) {
-                run.bed.broke(new BrokenPromise("members have equal states", comparison.toString()));
+                run.bed.broke(
+                        new BrokenPromise("members have equal states", comparison.toString()));
             }
 
             @Override

@@ -29,7 +29,8 @@ record NestedWrites(Script root) {
     }
 
     private List<Node> branch(int depth) {
-        return Stream.generate(() -> node(depth)).limit(root.chance().between(1, 2 + depth)).toList();
+        return Stream.generate(() -> node(depth)).limit(root.chance().between(1, 2 + depth))
+                .toList();
     }
 
     private Node node(int depth) {

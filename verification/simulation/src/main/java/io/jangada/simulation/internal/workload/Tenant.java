@@ -38,7 +38,8 @@ final class Tenant {
     }
 
     Job job() {
-        Job change = done -> (granted.isEmpty() || !chance.once(4) ? grant() : revoke()).start(done);
+        Job change = done -> (granted.isEmpty() || !chance.once(4) ? grant() : revoke())
+                .start(done);
         Job probe = this::probe;
         return change.then(probe.copies(2)).times(chance.between(2, 7));
     }
