@@ -34,7 +34,9 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
@@ -509,6 +511,24 @@ final class AccessGuardTest {
     @Test
     void credentialDoesNotPrintItsToken() {
         assertThat(new Credential.Token("secret.7").toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void linearizableReadSeesAnEarlierGrantOnALaggingMember() {
+        RangeRequest read = RangeRequest.newBuilder().setKey(utf8("granted")).build();
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestRange(read)).build();
+        var range = fixture.call(KVGrpc.getRangeMethod(), read, asUser());
+        var inTxn = fixture.call(KVGrpc.getTxnMethod(), txn, asUser());
+        var serializable = fixture.call(KVGrpc.getRangeMethod(),
+                read.toBuilder().setSerializable(true).build(), asUser());
+
+        fixture.grantRole("u", "root");
+        fixture.waiting.forEach(Runnable::run);
+
+        assertThat(range.received).containsExactly(read);
+        assertThat(inTxn.received).containsExactly(txn);
+        assertThat(serializable.closedWith).isEqualTo(EtcdError.PERMISSION_DENIED.status());
     }
 
     @Test

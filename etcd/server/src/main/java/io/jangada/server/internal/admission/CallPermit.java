@@ -6,6 +6,8 @@ import io.grpc.Grpc;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.TxnRequest;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.Barrier;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The permit of one call: its credential, and the last decision about it. Thread-safe: one lock. */
@@ -202,12 +205,21 @@ public final class CallPermit implements Permit {
 
     /**
      * Whether only the current state may deny {@code need}: the request writes, or depends on the keys of a lease. It needs the leader
-     * anyway, while a read may be meant for a member without one.
+     * anyway, while a serializable read may be meant for a member without one.
      */
     private static boolean isLinearizable(Need need) {
         return need instanceof Need.Keys(List<KeyAccess> all) && all.stream()
                 .anyMatch(one -> one instanceof KeyAccess.OfLease
                         || (one instanceof KeyAccess.Range range && range.mode() == Mode.WRITE));
+    }
+
+    /** Such a read must see each grant that was acknowledged before it began (etcd: Range, IsTxnSerializable). */
+    private static boolean isLinearizableRead(MessageLite request) {
+        if (request instanceof TxnRequest txn) {
+            return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                    .anyMatch(op -> !op.getRequestRange().getSerializable());
+        }
+        return request instanceof RangeRequest range && !range.getSerializable();
     }
 
     private synchronized void permitted(Caller known, Need needed, AuthState state) {
@@ -272,7 +284,7 @@ public final class CallPermit implements Permit {
                 permitted(known, needed, state);
                 pass.run();
             } else if (refusal == EtcdError.PERMISSION_DENIED
-                    && isLinearizable(needed)) {
+                    && (isLinearizable(needed) || isLinearizableRead(request))) {
                 refuseUnlessBehind(refusal);
             } else {
                 refuse(refusal);
