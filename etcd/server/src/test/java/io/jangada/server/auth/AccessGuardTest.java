@@ -16,8 +16,11 @@ import io.jangada.api.election.ElectionGrpc;
 import io.jangada.api.election.LeaderRequest;
 import io.jangada.api.election.LeaderResponse;
 import io.jangada.api.etcd.AuthEnableRequest;
+import io.jangada.api.etcd.AuthGrpc;
+import io.jangada.api.etcd.AuthRoleAddRequest;
 import io.jangada.api.etcd.AuthRoleGrantPermissionRequest;
 import io.jangada.api.etcd.AuthUserChangePasswordRequest;
+import io.jangada.api.etcd.AuthUserListRequest;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrantRequest;
@@ -529,6 +532,20 @@ final class AccessGuardTest {
         assertThat(range.received).containsExactly(read);
         assertThat(inTxn.received).containsExactly(txn);
         assertThat(serializable.closedWith).isEqualTo(EtcdError.PERMISSION_DENIED.status());
+    }
+
+    @Test
+    void electionsAndAuthCallsSeeAnEarlierGrantOnALaggingMember() {
+        var name = LeaderRequest.newBuilder().setName(utf8("granted")).build();
+        var calls = List.of(fixture.call(ElectionGrpc.getLeaderMethod(), name, asUser()),
+                fixture.call(ElectionGrpc.getObserveMethod(), name, asUser()),
+                fixture.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance(), asUser()),
+                fixture.call(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.getDefaultInstance(), asUser()));
+
+        fixture.grantRole("u", "root");
+        fixture.waiting.forEach(Runnable::run);
+
+        assertThat(calls).allSatisfy(call -> assertThat(call.received).hasSize(1));
     }
 
     @Test

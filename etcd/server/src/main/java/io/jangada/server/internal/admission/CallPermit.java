@@ -284,7 +284,7 @@ public final class CallPermit implements Permit {
                 permitted(known, needed, state);
                 pass.run();
             } else if (refusal == EtcdError.PERMISSION_DENIED
-                    && (isLinearizable(needed) || isLinearizableRead(request))) {
+                    && (method.is(ApiMethod.Trait.CURRENT) || isLinearizable(needed) || isLinearizableRead(request))) {
                 refuseUnlessBehind(refusal);
             } else {
                 refuse(refusal);

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a member, from its start to its stop. The real server and the simulator's whole servers both start here, each on its own
+ * One run of a member, from its start to its stop. The real server and the simulator both start here, each on its own
  * {@link Platform}.
  *
  * <p>Each step of the start gives what it opens to the {@link Teardown}. So a stop, a failure and a start that fails halfway all close it in

@@ -79,6 +79,8 @@ public record ApiMethod(String name, Effect effect, Permission permission, Check
         CONSOLE,
         /** No rate limit applies. Locks and probes depend on it, or an operator who shares a flooding client's address. */
         UNLIMITED,
+        /** Only the current users and roles may deny it, so a member catches up before it does. For keys and leases, the request decides that. */
+        CURRENT,
         /** Its stream ends by itself, so a clean stop waits for it. */
         FINITE,
         /** The console may show a call as the next write. */

@@ -58,21 +58,21 @@ public final class MethodTable {
             etcdserverpb.Auth
               Authenticate         mixed   anyone     once      no           yes     no      -                 auth/authenticate
               AuthStatus           read    anyone     once      no           yes     no      console           auth/status
-              UserGet              read    by_request responses no           yes     no      console           auth/user/get
-              RoleGet              read    by_request responses no           yes     no      console           auth/role/get
-              UserList             read    root       responses no           yes     no      console           auth/user/list
-              RoleList             read    root       responses no           yes     no      console           auth/role/list
-              AuthEnable           mixed   root       once      no           yes     no      -                 auth/enable
-              AuthDisable          mixed   root       once      no           yes     no      -                 auth/disable
-              UserAdd              mixed   root       once      no           yes     no      -                 auth/user/add
-              UserDelete           mixed   root       once      no           yes     no      -                 auth/user/delete
-              UserChangePassword   mixed   root       once      no           yes     no      -                 auth/user/changepw
-              UserGrantRole        mixed   root       once      no           yes     no      -                 auth/user/grant
-              UserRevokeRole       mixed   root       once      no           yes     no      -                 auth/user/revoke
-              RoleAdd              mixed   root       once      no           yes     no      -                 auth/role/add
-              RoleDelete           mixed   root       once      no           yes     no      -                 auth/role/delete
-              RoleGrantPermission  mixed   root       once      no           yes     no      -                 auth/role/grant
-              RoleRevokePermission mixed   root       once      no           yes     no      -                 auth/role/revoke
+              UserGet              read    by_request responses no           yes     no      console,current   auth/user/get
+              RoleGet              read    by_request responses no           yes     no      console,current   auth/role/get
+              UserList             read    root       responses no           yes     no      console,current   auth/user/list
+              RoleList             read    root       responses no           yes     no      console,current   auth/role/list
+              AuthEnable           mixed   root       once      no           yes     no      current           auth/enable
+              AuthDisable          mixed   root       once      no           yes     no      current           auth/disable
+              UserAdd              mixed   root       once      no           yes     no      current           auth/user/add
+              UserDelete           mixed   root       once      no           yes     no      current           auth/user/delete
+              UserChangePassword   mixed   root       once      no           yes     no      current           auth/user/changepw
+              UserGrantRole        mixed   root       once      no           yes     no      current           auth/user/grant
+              UserRevokeRole       mixed   root       once      no           yes     no      current           auth/user/revoke
+              RoleAdd              mixed   root       once      no           yes     no      current           auth/role/add
+              RoleDelete           mixed   root       once      no           yes     no      current           auth/role/delete
+              RoleGrantPermission  mixed   root       once      no           yes     no      current           auth/role/grant
+              RoleRevokePermission mixed   root       once      no           yes     no      current           auth/role/revoke
             v3lockpb.Lock
               Lock                 mixed   by_request waiting   no           yes     no      -                 lock/lock
               Unlock               mixed   by_request once      no           yes     no      -                 lock/unlock
@@ -80,8 +80,8 @@ public final class MethodTable {
               Campaign             mixed   by_request waiting   no           yes     no      -                 election/campaign
               Proclaim             mixed   by_request once      no           yes     no      -                 election/proclaim
               Resign               mixed   by_request once      no           yes     no      -                 election/resign
-              Leader               read    by_request responses no           filled  no      -                 election/leader
-              Observe              read    by_request responses no           filled  no      -                 election/observe
+              Leader               read    by_request responses no           filled  no      current           election/leader
+              Observe              read    by_request responses no           filled  no      current           election/observe
             grpc.health.v1.Health
               Check                read    anyone     once      no           yes     yes     unlimited         -
               List                 read    anyone     once      no           yes     yes     unlimited         -
