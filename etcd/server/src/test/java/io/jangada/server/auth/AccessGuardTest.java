@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.stub.ServerCalls;
 import io.jangada.api.auth.Permission;
+import io.jangada.api.election.CampaignRequest;
 import io.jangada.api.election.ElectionGrpc;
 import io.jangada.api.election.LeaderRequest;
 import io.jangada.api.election.LeaderResponse;
@@ -19,6 +20,7 @@ import io.jangada.api.etcd.AuthEnableRequest;
 import io.jangada.api.etcd.AuthGrpc;
 import io.jangada.api.etcd.AuthRoleAddRequest;
 import io.jangada.api.etcd.AuthRoleGrantPermissionRequest;
+import io.jangada.api.etcd.AuthUserAddRequest;
 import io.jangada.api.etcd.AuthUserChangePasswordRequest;
 import io.jangada.api.etcd.AuthUserListRequest;
 import io.jangada.api.etcd.InternalRaftRequest;
@@ -538,14 +540,34 @@ final class AccessGuardTest {
     void electionsAndAuthCallsSeeAnEarlierGrantOnALaggingMember() {
         var name = LeaderRequest.newBuilder().setName(utf8("granted")).build();
         var calls = List.of(fixture.call(ElectionGrpc.getLeaderMethod(), name, asUser()),
+                fixture.call(ElectionGrpc.getCampaignMethod(),
+                        CampaignRequest.newBuilder().setName(name.getName()).build(), asUser()),
+                fixture.call(LockGrpc.getLockMethod(),
+                        LockRequest.newBuilder().setName(name.getName()).build(), asUser()),
                 fixture.call(ElectionGrpc.getObserveMethod(), name, asUser()),
-                fixture.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance(), asUser()),
-                fixture.call(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.getDefaultInstance(), asUser()));
+                fixture.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance(),
+                        asUser()),
+                fixture.call(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.getDefaultInstance(),
+                        asUser()));
 
         fixture.grantRole("u", "root");
         fixture.waiting.forEach(Runnable::run);
 
         assertThat(calls).allSatisfy(call -> assertThat(call.received).hasSize(1));
+    }
+
+    @Test
+    void laggingMemberFindsTheNewUserOfACertificate() {
+        fixture.commonName = Optional.of("new");
+        var call = fixture.call(AuthGrpc.getUserListMethod(),
+                AuthUserListRequest.getDefaultInstance(), new Metadata());
+
+        fixture.apply(InternalRaftRequest.newBuilder().setAuthUserAdd(
+                AuthUserAddRequest.newBuilder().setName("new").setHashedPassword("hash")));
+        fixture.grantRole("new", "root");
+        fixture.waiting.forEach(Runnable::run);
+
+        assertThat(call.received).hasSize(1);
     }
 
     @Test

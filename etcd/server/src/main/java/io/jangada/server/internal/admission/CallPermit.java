@@ -283,12 +283,18 @@ public final class CallPermit implements Permit {
             if (refusal == null) {
                 permitted(known, needed, state);
                 pass.run();
-            } else if (refusal == EtcdError.PERMISSION_DENIED
-                    && (method.is(ApiMethod.Trait.CURRENT) || isLinearizable(needed) || isLinearizableRead(request))) {
+            } else if (needsCurrentState(refusal, needed)) {
                 refuseUnlessBehind(refusal);
             } else {
                 refuse(refusal);
             }
+        }
+
+        /* A call without a user is refused at once, so that strangers cannot make the member wait. */
+        private boolean needsCurrentState(EtcdError refusal, Need needed) {
+            return (refusal == EtcdError.PERMISSION_DENIED || refusal == EtcdError.USER_NOT_FOUND)
+                    && (method.is(ApiMethod.Trait.CURRENT) || isLinearizable(needed)
+                            || isLinearizableRead(request));
         }
 
         private void refuseUnlessBehind(EtcdError refusal) {

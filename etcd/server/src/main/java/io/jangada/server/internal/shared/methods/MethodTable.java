@@ -74,10 +74,10 @@ public final class MethodTable {
               RoleGrantPermission  mixed   root       once      no           yes     no      current           auth/role/grant
               RoleRevokePermission mixed   root       once      no           yes     no      current           auth/role/revoke
             v3lockpb.Lock
-              Lock                 mixed   by_request waiting   no           yes     no      -                 lock/lock
+              Lock                 mixed   by_request waiting   no           yes     no      current           lock/lock
               Unlock               mixed   by_request once      no           yes     no      -                 lock/unlock
             v3electionpb.Election
-              Campaign             mixed   by_request waiting   no           yes     no      -                 election/campaign
+              Campaign             mixed   by_request waiting   no           yes     no      current           election/campaign
               Proclaim             mixed   by_request once      no           yes     no      -                 election/proclaim
               Resign               mixed   by_request once      no           yes     no      -                 election/resign
               Leader               read    by_request responses no           filled  no      current           election/leader
