@@ -37,6 +37,7 @@ import io.jangada.wal.disk.DiskFault;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,6 +122,43 @@ class MemberScenariosTest {
         cluster.runSeconds(1);
 
         assertThat(refusals.size()).as("refusals during ten heartbeats").isBetween(1, 2 * 10);
+    }
+
+    /**
+     * Member 1 takes a snapshot as the only voter, and its configuration names only itself. Then the group grows, and the member loses that
+     * snapshot. Its log shows the later voters, so it must start, and wait without a vote until they repair it.
+     */
+    @Test
+    void formerOnlyVoterWithoutItsSnapshotIsRepaired() throws IOException {
+        cluster.keepNoOldEntries();
+        cluster.bootstrap(1);
+        cluster.elect(1);
+        cluster.write(1, "alone");
+        var unused = cluster.result(cluster.node(1).takeSnapshot());
+        cluster.join(2, 1);
+        cluster.join(3, 1);
+        cluster.runSeconds(2);
+        for (long id = 2; id <= 3; id++) {
+            assertThat(cluster.result(cluster.node(1).membership().promote(id)))
+                    .isInstanceOf(ChangeResult.Done.class);
+        }
+        cluster.write(1, "together");
+        cluster.runSeconds(1);
+        MemoryDisk disk = cluster.disk(1).afterCrash();
+        Path snapshots = MemberFiles.DIRECTORY.resolve("snap");
+        for (String name : disk.list(snapshots)) {
+            disk.vanish(snapshots.resolve(name));
+        }
+
+        cluster.isolate(1);
+        cluster.restartOn(1, disk);
+        cluster.runSeconds(5);
+        assertThat(cluster.status(1).votes()).isFalse();
+
+        cluster.heal();
+        cluster.elect(2);
+        cluster.awaitRightToVote(1);
+        assertThat(cluster.applied(1)).containsExactly("alone", "together");
     }
 
     /**

@@ -8,6 +8,7 @@ import io.jangada.network.Courier.Parcel;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
@@ -22,6 +23,7 @@ import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.simulation.internal.kit.LogLimits;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.kit.MemberLoops;
+import io.jangada.simulation.internal.seed.Seeds;
 import io.jangada.simulation.internal.world.SeedTuning;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.MemoryDisk;
@@ -37,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Members in virtual time, which a test drives step by step. Every message takes a millisecond, and only the test causes faults. The test
@@ -67,10 +70,16 @@ final class ScriptedCluster {
     private Runnable afterLoad = () -> {};
     private Set<Long> candidates = Set.of();
     private LogLimits logLimits = LogLimits.DEFAULT;
+    private long catchUpEntries = Seeds.LONG_LOG_ENTRIES;
 
     /** Sets the limits for later starts. */
     void limitLogs(LogLimits limits) {
         logLimits = limits;
+    }
+
+    /** Lets members that start later drop all entries that a snapshot covers. */
+    void keepNoOldEntries() {
+        catchUpEntries = 0;
     }
 
     /** Starts a new group whose voters are 1 to {@code count}. */
@@ -83,12 +92,26 @@ final class ScriptedCluster {
         }
     }
 
+    /** Starts a new member, and lets {@code leader} add it as a learner. The others keep their configurations. */
+    void join(long id, long leader) throws IOException {
+        Member added = new Member(id, List.of());
+        start(id, MemoryDisk.withWindowsRules(), GroupStart.JOIN,
+                Stream.concat(members.stream(), Stream.of(added)).toList());
+        assertThat(result(node(leader).membership().addLearner(added)))
+                .isInstanceOf(ChangeResult.Done.class);
+    }
+
     private void start(long id, MemoryDisk disk) throws IOException {
+        start(id, disk, GroupStart.NEW, members);
+    }
+
+    private void start(long id, MemoryDisk disk, GroupStart how, List<Member> listed)
+            throws IOException {
         MemberLoops loops = new MemberLoops(time, Long.toString(id), 1);
         RaftHost host = RaftHost.builder(1, id, MemberFiles.DIRECTORY).disk(disk).wal(WAL)
                 .logDiskBytesMax(logLimits.diskBytes())
                 .network(hub.join(id, wires)).loops(loops).random(random.split()).open();
-        GroupConfig group = GroupConfig.builder(1, GroupStart.NEW, members)
+        GroupConfig group = GroupConfig.builder(1, how, listed).catchUpEntries(catchUpEntries)
                 .limits(SeedTuning.LIMITS.withLogBytesMax(logLimits.memoryBytes())).build();
         Text state = new Text();
         running.put(id, new Running(disk, loops, host,

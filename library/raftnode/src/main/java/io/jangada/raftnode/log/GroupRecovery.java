@@ -368,9 +368,7 @@ public final class GroupRecovery {
         if (held.index() > lastIndex) {
             return OnlyVoter.isByConfig(config) && OnlyVoter.is(on.memberId(), held.confState());
         }
-        boolean showsOthers = !OnlyVoter.is(on.memberId(), mark.confState())
-                && on.hadOthers().test(config.group());
-        return (OnlyVoter.isByConfig(config) && !showsOthers)
+        return (OnlyVoter.isByConfig(config) && !on.hadOthers().test(config.group()))
                 || OnlyVoter.isByLog(on.memberId(), stored);
     }
 
