@@ -64,7 +64,7 @@ public final class Replay {
         List<String> lines = broken.lines();
         List<String> told = new ArrayList<>(
                 lines.subList(Math.max(0, lines.size() - LINES_MAX), lines.size()));
-        told.add("%.6f ".formatted(broken.at().toNanos() / 1e9) + broken.what());
+        told.add(String.format(Locale.ROOT, "%.6f ", broken.at().toNanos() / 1e9) + broken.what());
         return told;
     }
 

@@ -16,9 +16,7 @@ import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.internal.servers.ServerRun;
 import io.jangada.simulation.internal.world.World;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -31,7 +29,8 @@ public final class Simulation {
     private final Scenario scenario;
     private final VirtualEventLoops loops;
     private final Trace trace;
-    private final List<ClusterRun> clusters = new ArrayList<>();
+    private int operationCount;
+    private long appliedCount;
 
     /** The runs that a seed may have, in their order. Each has its own cluster. */
     enum Part {
@@ -62,9 +61,7 @@ public final class Simulation {
             simulation.run(parts);
             return new Verdict.Kept(scenario, trace.hash(), trace.marks().counts(),
                     simulation.time(),
-                    simulation.clusters.stream().mapToInt(ClusterRun::operationCount).sum(),
-                    simulation.clusters.stream()
-                            .mapToLong(one -> one.world().invariants().appliedCount()).sum());
+                    simulation.operationCount, simulation.appliedCount);
         } catch (RuntimeException | Error thrown) {
             Throwable broken = thrown instanceof BrokenPromise seen ? Violation.of(seen) : thrown;
             return new Verdict.Broken(scenario, trace.hash(), trace.marks().counts(),
@@ -78,7 +75,7 @@ public final class Simulation {
 
     private void run(Set<Part> parts) {
         if (scenario.seed() >= ServerRun.ALONE_SEED) {
-            loops.runFor(new ServerRun(scenario, trace).run());
+            loops.runFor(runServers());
             return;
         }
         if (scenario.seed() >= RepairRun.ALONE_SEED) {
@@ -101,8 +98,16 @@ public final class Simulation {
             new RepairRun(scenario.seed(), trace).run(scenario.span());
         }
         if (parts.contains(Part.SERVERS) && ServerRun.takesPart(scenario)) {
-            new ServerRun(scenario, trace).run();
+            runServers();
         }
+    }
+
+    private Duration runServers() {
+        ServerRun servers = new ServerRun(scenario, trace);
+        Duration took = servers.run();
+        operationCount += servers.operationCount();
+        appliedCount += servers.appliedCount();
+        return took;
     }
 
     private void runWorlds() {
@@ -117,7 +122,6 @@ public final class Simulation {
 
     /** Runs {@code cluster} to its end, and returns its successor. */
     private Optional<ClusterRun> run(ClusterRun cluster, Disasters disasters) {
-        clusters.add(cluster);
         World world = cluster.world();
         Duration span = world.scenario().span();
         long begunNanos = loops.clock().nanos();
@@ -126,6 +130,8 @@ public final class Simulation {
         Optional<Disasters.Plan> plan = disasters.plan(world);
         cluster.runTo(begunNanos + span.toNanos());
         cluster.finish();
+        operationCount += cluster.operationCount();
+        appliedCount += world.invariants().appliedCount();
         return plan.map(next -> disasters.successor(world, next));
     }
 }

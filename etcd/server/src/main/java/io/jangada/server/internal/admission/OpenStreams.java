@@ -26,6 +26,11 @@ public final class OpenStreams {
         return List.copyOf(open);
     }
 
+    /** The number of calls in the set. */
+    public synchronized int size() {
+        return open.size();
+    }
+
     void endRestricted() {
         all().forEach(AdmittedCall::endIfRestricted);
     }

@@ -144,6 +144,11 @@ public final class AssembledMember {
         return shared.scheduler();
     }
 
+    /** The number of open streams, and of calls that wait in a queue. */
+    public int openStreamCount() {
+        return shared.restrictions().streams().size();
+    }
+
     /** Lets the leases expire earlier by {@code span}, if this member leads. */
     public void advanceLeases(Duration span) {
         leases.advance(span);

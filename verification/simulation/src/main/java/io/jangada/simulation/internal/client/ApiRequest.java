@@ -4,11 +4,14 @@ package io.jangada.simulation.internal.client;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.checker.history.Request;
+import io.jangada.server.error.EtcdError;
 import io.jangada.simulation.wire.EtcdWords;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -63,14 +66,26 @@ public record ApiRequest<Q extends Message, R extends Message>(MethodDescriptor<
 
     /** Sends the request once, and without a deadline. */
     public Call<Q, R> send(Connection connection, Consumer<? super Reply<R>> then) {
-        Call<Q, R> call = connection.open(method);
+        Call<Q, R> call = connection.open(method, new DefaultHttp2Headers(), refusals());
         List<R> messages = new ArrayList<>();
         call.listen(messages::add, status -> then.accept(new Reply<>(status, messages)));
         call.send(message);
         return call;
     }
 
-    void send(Client client, Consumer<? super Reply<R>> then) {
-        client.call(method, message, then);
+    /** Sends the request as a call of {@code client}. */
+    public void send(Client client, Consumer<? super Reply<R>> then) {
+        client.expecting(refusals()).call(method, message, then);
+    }
+
+    /** The errors that depend on the stored data. The checker decides whether they are right. */
+    private List<Status> refusals() {
+        return switch (String.valueOf(method.getBareMethodName())) {
+            case "Range", "Compact" ->
+                List.of(EtcdError.COMPACTED.status(), EtcdError.FUTURE_REVISION.status());
+            case "Put", "Txn", "LeaseRevoke" -> List.of(EtcdError.LEASE_NOT_FOUND.status());
+            case "LeaseGrant" -> List.of(EtcdError.LEASE_EXISTS.status());
+            default -> List.of();
+        };
     }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.jangada.simulation.internal.check.CallChecks;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ public final class Call<Q extends Message, R> {
 
     private final Connection connection;
     private final MethodDescriptor<Q, R> method;
+    private final CallChecks checks;
     private final int stream;
     private Consumer<R> onMessage = message -> {};
     private Consumer<Status> onEnd = status -> {};
@@ -25,9 +27,11 @@ public final class Call<Q extends Message, R> {
     private boolean isPaused;
     private boolean hasEnded;
 
-    Call(Connection connection, MethodDescriptor<Q, R> method, Http2Headers metadata) {
+    Call(Connection connection, MethodDescriptor<Q, R> method, Http2Headers metadata,
+            CallChecks checks) {
         this.connection = connection;
         this.method = method;
+        this.checks = checks;
         stream = connection.begin(this,
                 metadata.method("POST").scheme("http").authority("etcd")
                         .path("/" + method.getFullMethodName())
@@ -73,6 +77,9 @@ public final class Call<Q extends Message, R> {
     }
 
     void closed(Status status) {
+        if (!status.equals(Connection.UNPROCESSED)) {
+            checks.ended(status);
+        }
         trailers = status;
         read();
     }

@@ -4,20 +4,22 @@ package io.jangada.simulation.internal.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.jangada.api.etcd.AuthGrpc;
 import io.jangada.api.etcd.AuthenticateRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.server.error.EtcdError;
-import io.jangada.simulation.internal.check.CallChecks;
 import io.jangada.simulation.internal.kit.Stage;
 import io.jangada.simulation.internal.seed.Chance;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A client that knows all members, like etcd's. It uses one connection until that closes or gets a GOAWAY. It logs in when a member asks for
@@ -29,6 +31,10 @@ public final class Client {
     /** A linearizable read of a key that no client writes. */
     public static final RangeRequest PROBE = RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("health")).build();
+    /** At a deadline, a server resets the stream. It sends a status if the call arrives too late. */
+    private static final List<Status> EXPIRED = List.of(
+            Connection.statusOfReset(Http2Error.CANCEL.code()),
+            Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded"));
     private static final Duration PATIENCE_MAX = Duration.ofMillis(40);
     private static final List<EtcdError> NEEDS_LOGIN = List.of(EtcdError.USER_EMPTY,
             EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION);
@@ -36,15 +42,33 @@ public final class Client {
     private final Stage stage;
     private final long id;
     private final String user;
-    private final List<Connection> connections = new ArrayList<>();
-    private String token = "";
-    private boolean isImpatient;
+    private final Session session;
+    private final List<Status> expected;
+
+    /** The state that a client shares with the results of {@link #expecting}. */
+    private static final class Session {
+        final List<Connection> connections = new ArrayList<>();
+        String token = "";
+        boolean isImpatient;
+    }
 
     /** The password of {@code user} is its name. */
     public Client(Stage stage, long id, String user) {
+        this(stage, id, user, new Session(), List.of());
+    }
+
+    private Client(Stage stage, long id, String user, Session session, List<Status> expected) {
         this.stage = stage;
         this.id = id;
         this.user = user;
+        this.session = session;
+        this.expected = expected;
+    }
+
+    /** The same client, for calls that may also end with {@code errors}. */
+    public Client expecting(List<Status> errors) {
+        return new Client(stage, id, user, session,
+                Stream.concat(expected.stream(), errors.stream()).toList());
     }
 
     /** The client's number in the history and in the trace. */
@@ -59,17 +83,18 @@ public final class Client {
 
     /** From now on, some unary calls have a short deadline, and the client cancels some others. */
     public void becomeImpatient() {
-        isImpatient = true;
+        session.isImpatient = true;
     }
 
     /** Drops the end of the token, as a careless copy does. */
     public void truncateToken() {
-        token = token.substring(0, stage.chance().between(1, token.length() - 1));
+        session.token = session.token.substring(0,
+                stage.chance().between(1, session.token.length() - 1));
     }
 
     /** Closes all connections. */
     public void close() {
-        connections.forEach(Connection::close);
+        session.connections.forEach(Connection::close);
     }
 
     /** Begins a streaming call. A unary call comes first, so that the stream has a valid token. */
@@ -82,7 +107,21 @@ public final class Client {
     public <Q extends Message, R> void openAtOnce(MethodDescriptor<Q, R> method,
             Consumer<Call<Q, R>> opened) {
         connect(connection -> opened
-                .accept(new Call<>(connection, method, metadata(stage.chance().once(2)))));
+                .accept(connection.open(method, metadata(stage.chance().once(2)), expected)));
+    }
+
+    /** Like {@link #open}, with a deadline that only the server enforces. */
+    public <Q extends Message, R> void openFor(Duration timeout, MethodDescriptor<Q, R> method,
+            Consumer<Call<Q, R>> opened) {
+        insist(KVGrpc.getRangeMethod(), PROBE, ignored -> connect(
+                connection -> opened.accept(timed(connection, method, timeout))));
+    }
+
+    private <Q extends Message, R> Call<Q, R> timed(Connection connection,
+            MethodDescriptor<Q, R> method, Duration timeout) {
+        return connection.open(method,
+                metadata(true).add("grpc-timeout", timeout.toNanos() / 1_000 + "u"),
+                expecting(EXPIRED).expected);
     }
 
     /** Retries an idempotent call until it succeeds. */
@@ -127,21 +166,16 @@ public final class Client {
     private <Q extends Message, R> void attempt(Connection connection,
             MethodDescriptor<Q, R> method, Q request, Consumer<Reply<R>> then) {
         Chance chance = stage.chance();
-        long callNanos = stage.nanos();
-        boolean givesUp = isImpatient && chance.once(4);
+        boolean givesUp = session.isImpatient && chance.once(4);
         boolean hasDeadline = givesUp && chance.once(2);
         Duration patience = chance.span(Duration.ZERO, PATIENCE_MAX);
-        Call<Q, R> call = new Call<>(connection, method,
-                hasDeadline
-                        ? metadata(true).add("grpc-timeout", patience.toNanos() + "n")
-                        : metadata(false));
+        Call<Q, R> call = hasDeadline
+                ? timed(connection, method, patience)
+                : connection.open(method, metadata(false), expected);
         List<R> messages = new ArrayList<>();
         call.listen(messages::add, status -> {
             stage.tell("client " + id + ": " + method.getBareMethodName() + " " + status.getCode()
                     + " " + status.getDescription());
-            if (!givesUp && !status.equals(Connection.UNPROCESSED)) {
-                CallChecks.ended(stage, method, callNanos, status);
-            }
             then.accept(new Reply<>(status, messages));
         });
         call.send(request);
@@ -155,7 +189,7 @@ public final class Client {
         insist(AuthGrpc.getAuthenticateMethod(),
                 AuthenticateRequest.newBuilder().setName(user).setPassword(user).build(),
                 response -> {
-                    token = response.getToken();
+                    session.token = response.getToken();
                     then.run();
                 });
     }
@@ -166,10 +200,11 @@ public final class Client {
         if (needsLeader) {
             headers.add("hasleader", "true");
         }
-        return token.isEmpty() ? headers : headers.add("token", token);
+        return session.token.isEmpty() ? headers : headers.add("token", session.token);
     }
 
     private void connect(Consumer<Connection> then) {
+        List<Connection> connections = session.connections;
         if (connections.isEmpty() || connections.getLast().isOver()) {
             connections.add(new Connection(stage, stage.dial(id),
                     stage.chance().oneOf(List.of(16 << 10, 64 << 10, 1 << 20))));

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.jangada.simulation.internal.check.CallChecks;
 import io.jangada.simulation.internal.kit.Stage;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -47,7 +48,14 @@ public final class Connection extends Http2FrameAdapter {
 
     /** Begins a call without metadata. */
     public <Q extends Message, R> Call<Q, R> open(MethodDescriptor<Q, R> method) {
-        return new Call<>(this, method, new DefaultHttp2Headers());
+        return open(method, new DefaultHttp2Headers(), List.of());
+    }
+
+    /** Begins a call that may end with the {@code expected} errors even on a healthy cluster. */
+    public <Q extends Message, R> Call<Q, R> open(MethodDescriptor<Q, R> method,
+            Http2Headers metadata, List<Status> expected) {
+        return new Call<>(this, method, metadata,
+                new CallChecks(stage, method, expected, metadata.contains("hasleader")));
     }
 
     /** Whether the connection takes no more calls. */
@@ -95,7 +103,8 @@ public final class Connection extends Http2FrameAdapter {
         }
     }
 
-    void close() {
+    /** Closes the connection, and so ends its calls. */
+    public void close() {
         var ignored = context.close();
     }
 
@@ -129,10 +138,13 @@ public final class Connection extends Http2FrameAdapter {
 
     @Override
     public void onRstStreamRead(ChannelHandlerContext ignored, int stream, long code) {
-        end(stream,
-                code == Http2Error.REFUSED_STREAM.code()
-                        ? UNPROCESSED
-                        : Status.CANCELLED.withDescription("RST_STREAM " + code));
+        end(stream, statusOfReset(code));
+    }
+
+    static Status statusOfReset(long code) {
+        return code == Http2Error.REFUSED_STREAM.code()
+                ? UNPROCESSED
+                : Status.CANCELLED.withDescription("RST_STREAM " + code);
     }
 
     @Override

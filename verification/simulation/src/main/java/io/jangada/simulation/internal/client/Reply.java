@@ -3,6 +3,7 @@ package io.jangada.simulation.internal.client;
 
 import io.grpc.Status;
 import io.jangada.server.error.EtcdError;
+import io.jangada.simulation.internal.check.CallChecks;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -26,7 +27,6 @@ public record Reply<R>(Status status, List<R> messages) {
 
     /** Whether the call has failed with {@code error}. */
     public boolean is(EtcdError error) {
-        return error.status().getCode() == status.getCode()
-                && String.valueOf(status.getDescription()).equals(error.status().getDescription());
+        return CallChecks.areSame(status, error.status());
     }
 }

@@ -149,6 +149,7 @@ final class RoamingClient {
         private final Consumer<Response> then;
         private Runnable cancel = () -> {};
         private boolean ended;
+        private boolean wentToLearner;
 
         Attempt(Request request, long callNanos, Consumer<Response> then) {
             this.request = request;
@@ -162,11 +163,16 @@ final class RoamingClient {
                 call = call.numbered(number);
                 world.failovers().sent(to, number);
             }
+            wentToLearner = to.isLearner();
             cancel = call.send(crowd.connection(to), reply -> replied(to, reply))::cancel;
         }
 
         private void replied(ServerProcess from, Reply<? extends Message> reply) {
             world.failovers().answered(number);
+            if (reply.isOk() && wentToLearner && !isSerializable() && from.isLearner()) {
+                throw world.invariants().broken("a learner serves only serializable reads",
+                        "member " + from.id() + " has served " + request);
+            }
             if (!reply.isOk()) {
                 reply.error().ifPresent(this::failed);
             } else if (request instanceof Request.Range range
@@ -175,6 +181,11 @@ final class RoamingClient {
                 world.invariants().served(from.id(), callNanos);
             }
             end(Recorder.response(reply));
+        }
+
+        private boolean isSerializable() {
+            return request instanceof Request.Range range
+                    && range.consistency() == Request.Consistency.SERIALIZABLE;
         }
 
         private void failed(EtcdError error) {

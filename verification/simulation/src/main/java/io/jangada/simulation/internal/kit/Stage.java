@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.kit;
 
+import io.jangada.server.error.EtcdError;
 import io.jangada.simulation.internal.seed.Chance;
 import io.netty.channel.Channel;
 import java.time.Duration;
@@ -26,6 +27,9 @@ public interface Stage {
 
     /** The worst trouble from {@code nanos} until now. */
     Trouble troubleSince(long nanos);
+
+    /** Whether the cluster's settings or alarms may give {@code error} to any call that began at {@code nanos}. */
+    boolean explains(EtcdError error, long nanos);
 
     /** Adds an event to the trace. */
     void tell(String what);

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /** The events of a run: all of them as a hash, the last ones as text. */
@@ -27,7 +28,7 @@ public final class Trace {
 
     /** Adds an event with a line of text. */
     public void tell(String what) {
-        String line = "%.6f ".formatted(clock.nanos() / 1e9) + what;
+        String line = String.format(Locale.ROOT, "%.6f ", clock.nanos() / 1e9) + what;
         hash.update(line.getBytes(StandardCharsets.UTF_8));
         events++;
         last.add(line);

@@ -127,6 +127,10 @@ final class ServerMachine {
                 .filter(lane -> lane.used() != 0 || lane.waiting() != 0).toList();
     }
 
+    int openStreamCount() {
+        return running().member().openStreamCount();
+    }
+
     private Running running() {
         return requireNonNull(process);
     }

@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.servers;
 
+import io.grpc.Status;
+import io.jangada.api.health.HealthCheckRequest;
+import io.jangada.api.health.HealthGrpc;
 import io.jangada.checker.history.History;
 import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.InitialState;
@@ -15,11 +18,13 @@ import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.internal.Sizes;
+import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Load;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.internal.check.Histories;
+import io.jangada.simulation.internal.client.Connection;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.kit.Stage;
@@ -33,6 +38,7 @@ import io.jangada.simulation.internal.workload.Shortage;
 import io.jangada.simulation.internal.workload.SigningKey;
 import io.jangada.simulation.internal.workload.Workloads;
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -61,6 +68,9 @@ public final class ServerRun implements Stage {
     private static final Duration PEER_LATENCY_MAX = Duration.ofMillis(5);
     /** Less than an election timeout. */
     private static final Duration MOMENT = Duration.ofMillis(300);
+    /** More than a client needs to get a response and send its next request. */
+    private static final Duration LAG = Duration.ofMillis(60);
+    private static final int WINDOW_BYTES = 64 << 10;
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(9);
 
     private final Scenario scenario;
@@ -75,6 +85,9 @@ public final class ServerRun implements Stage {
     private final Workloads workloads;
     private final Map<Trouble, Long> troubleEndNanos = new TreeMap<>();
     private boolean isDropping;
+    private boolean mayHaveAlarm;
+    /** The member that gets its messages late; 0 if none does. */
+    private long laggard;
 
     public ServerRun(Scenario scenario, Trace trace) {
         this(scenario, Setup.random(Chance.of(scenario.seed() % ALONE_SEED, "setup"),
@@ -90,7 +103,8 @@ public final class ServerRun implements Stage {
         long latencyNanos = chance.nanos(LATENCY_MIN, PEER_LATENCY_MAX);
         hub = new LoopbackHub((parcel, deliver, lose) -> {
             parcel.message().ifPresent(this::sent);
-            bed.wires.schedule(isDropping ? lose : deliver, latencyNanos);
+            bed.wires.schedule(isDropping ? lose : deliver,
+                    parcel.to() == laggard ? LAG.toNanos() : latencyNanos);
         });
         clientLoop = new NettyLoop(bed.wires, bed.time.clock());
         machines = IntStream.rangeClosed(1, MEMBER_COUNT).mapToObj(this::machine).toList();
@@ -145,6 +159,16 @@ public final class ServerRun implements Stage {
         return Duration.ofNanos(nanos());
     }
 
+    /** The number of operations in the checker's history. */
+    public int operationCount() {
+        return history.operationCount();
+    }
+
+    /** The number of applied entries, after {@link #run}. */
+    public long appliedCount() {
+        return machines.getFirst().status().applied();
+    }
+
     /** Starts the cluster, lets {@code script} start workloads, and checks the end. Call it once. */
     void play(Consumer<Workloads> script) {
         try (key) {
@@ -192,6 +216,10 @@ public final class ServerRun implements Stage {
         awaitFree(EnumSet.complementOf(EnumSet.of(Lane.OPEN_CALLS))); // That lane also counts idle connections.
         workloads.disconnect();
         awaitFree(EnumSet.allOf(Lane.class));
+        bed.await("no stream leaks",
+                () -> machines.stream().allMatch(machine -> machine.openStreamCount() == 0),
+                () -> "the servers hold "
+                        + machines.stream().map(ServerMachine::openStreamCount).toList());
         Histories.check(history.build());
     }
 
@@ -208,12 +236,16 @@ public final class ServerRun implements Stage {
         if (scenario.faults().contains(Fault.PAUSE)) {
             troubles.add(this::pause);
         }
+        if (scenario.faults().contains(Fault.DELAY)) {
+            troubles.add(this::lag);
+        }
         return troubles;
     }
 
     private void intervene(ServerMachine machine) {
         awaitWorkloads(); // So some workloads see no trouble at all.
         during(Trouble.FAULT, () -> {
+            mayHaveAlarm = true;
             workloads.intervene(machine.id);
             workloads.startSome();
             awaitWorkloads();
@@ -245,6 +277,16 @@ public final class ServerRun implements Stage {
         });
     }
 
+    private void lag(ServerMachine machine) {
+        during(Trouble.FAULT, () -> {
+            tell(machine + " lags");
+            laggard = machine.id;
+            workloads.startTenant();
+            awaitWorkloads();
+            laggard = 0;
+        });
+    }
+
     /** The leader stays, so followers do not learn that their proposals are lost. */
     private void dropMessages() {
         during(Trouble.FAULT, () -> {
@@ -265,8 +307,30 @@ public final class ServerRun implements Stage {
             tell(machine + " is partitioned");
             hub.isolate(machine.id);
             bed.time.runFor(chance.span(MOMENT, OUTAGE_MAX));
+            if (machine.status().leader() == 0) {
+                requireLeader(machine);
+            }
             hub.heal();
         });
+    }
+
+    /** The member has no leader, and cannot find one. Without the header, it would serve this call. */
+    private void requireLeader(ServerMachine machine) {
+        var end = new CompletableFuture<Status>();
+        later(Duration.ZERO, () -> {
+            var connection = new Connection(this, machine.port().dial(clientLoop, 0, LATENCY_MIN),
+                    WINDOW_BYTES);
+            var call = connection.open(HealthGrpc.getCheckMethod(),
+                    new DefaultHttp2Headers().add("hasleader", "true"), List.of());
+            call.listen(ignored -> {}, status -> {
+                connection.close();
+                end.complete(status);
+            });
+            call.send(HealthCheckRequest.getDefaultInstance());
+        });
+        if (bed.result(end).isOk()) {
+            throw broken("a call can require a leader", machine + " has served it without one");
+        }
     }
 
     private void during(Trouble trouble, Runnable steps) {
@@ -328,6 +392,17 @@ public final class ServerRun implements Stage {
         return Stream.of(Trouble.FAULT, Trouble.CLEAN_STOP)
                 .filter(trouble -> troubleEndNanos.getOrDefault(trouble, -1L) >= nanos).findFirst()
                 .orElse(Trouble.NONE);
+    }
+
+    @Override
+    public boolean explains(EtcdError error, long nanos) {
+        return switch (error) {
+            case USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION -> setup.hasAuth();
+            case REQUEST_TOO_LARGE -> setup.shortage() == Shortage.MEMORY;
+            case NO_SPACE -> setup.shortage() == Shortage.SPACE
+                    || (mayHaveAlarm && troubleSince(nanos) == Trouble.FAULT);
+            default -> false;
+        };
     }
 
     @Override

@@ -88,24 +88,29 @@ record Administration(Script root) {
     }
 
     /** Creates a user and a role, reads them, changes them, and deletes them. */
-    Job hostGuest() {
+    Job hostGuest(boolean hasAuth) {
         String name = "guest" + root.client().id();
         return addUser(name)
-                .then(root.call(AuthGrpc.getUserGetMethod(),
-                        AuthUserGetRequest.newBuilder().setName(name).build()))
-                .then(root.call(AuthGrpc.getRoleGetMethod(),
-                        AuthRoleGetRequest.newBuilder().setRole(name).build()))
+                .then(root.ask(AuthGrpc.getUserGetMethod(),
+                        AuthUserGetRequest.newBuilder().setName(name).build(),
+                        user -> List.of(name).equals(user.getRolesList())))
+                .then(root.ask(AuthGrpc.getRoleGetMethod(),
+                        AuthRoleGetRequest.newBuilder().setRole(name).build(),
+                        role -> role.getPermList().equals(List.of(permission()))))
                 .then(root.call(AuthGrpc.getUserChangePasswordMethod(),
                         AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword("new")
                                 .build()))
-                .then(root.call(AuthGrpc.getAuthenticateMethod(),
-                        AuthenticateRequest.newBuilder().setName(name)
-                                .setPassword(root.chance().oneOf(List.of(name, "new"))).build()))
+                .then(root.expecting(EtcdError.AUTH_FAILED)
+                        .expectingIf(!hasAuth, EtcdError.AUTH_NOT_ENABLED)
+                        .call(AuthGrpc.getAuthenticateMethod(),
+                                AuthenticateRequest.newBuilder().setName(name)
+                                        .setPassword(root.chance().oneOf(List.of(name, "new")))
+                                        .build()))
                 .then(root.call(AuthGrpc.getRoleRevokePermissionMethod(),
                         AuthRoleRevokePermissionRequest.newBuilder().setRole(name)
                                 .setKey(permission().getKey())
                                 .setRangeEnd(permission().getRangeEnd()).build()))
-                .then(root
+                .then(root.expecting(EtcdError.ROLE_NOT_GRANTED)
                         .call(AuthGrpc.getUserRevokeRoleMethod(),
                                 AuthUserRevokeRoleRequest.newBuilder().setName(name).setRole(name)
                                         .build())
@@ -118,16 +123,20 @@ record Administration(Script root) {
     /** Adds a learner that never starts, moves it, tries to promote it, and removes it. */
     Job tryLearner() {
         String url = "http://127.0.1.1:" + root.client().id();
-        return done -> root.client().call(ClusterGrpc.getMemberAddMethod(),
+        Script adding = root.expecting(EtcdError.TOO_MANY_LEARNERS, EtcdError.PEER_URL_EXISTS);
+        return done -> adding.client().call(ClusterGrpc.getMemberAddMethod(),
                 MemberAddRequest.newBuilder().addPeerURLs(url).setIsLearner(true).build(),
                 reply -> {
                     long id = reply.isOk() ? reply.value().getMember().getID() : 1;
-                    root.call(ClusterGrpc.getMemberUpdateMethod(),
+                    Script next = root.expectingIf(!reply.isOk(), EtcdError.MEMBER_NOT_FOUND);
+                    next.call(ClusterGrpc.getMemberUpdateMethod(),
                             MemberUpdateRequest.newBuilder().setID(id).addPeerURLs(url + "0")
                                     .build())
-                            .then(root.call(ClusterGrpc.getMemberPromoteMethod(),
-                                    MemberPromoteRequest.newBuilder().setID(id).build()))
-                            .then(root.call(ClusterGrpc.getMemberRemoveMethod(),
+                            .then(next.expecting(EtcdError.LEARNER_NOT_READY).ask(
+                                    ClusterGrpc.getMemberPromoteMethod(),
+                                    MemberPromoteRequest.newBuilder().setID(id).build(),
+                                    promoted -> false))
+                            .then(next.call(ClusterGrpc.getMemberRemoveMethod(),
                                     MemberRemoveRequest.newBuilder().setID(id).build()))
                             .start(done);
                 });
@@ -147,20 +156,25 @@ record Administration(Script root) {
 
     /** Only the leader accepts this call. */
     Job moveLeader(long member) {
-        return root.call(MaintenanceGrpc.getMoveLeaderMethod(),
+        return root.expecting(EtcdError.NOT_LEADER).call(MaintenanceGrpc.getMoveLeaderMethod(),
                 MoveLeaderRequest.newBuilder().setTargetID(member).build());
     }
 
     /** Reads what a monitoring system reads. */
-    Job inspect() {
-        return root.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
-                .then(root.call(AuthGrpc.getRoleListMethod(),
-                        AuthRoleListRequest.getDefaultInstance()))
-                .then(root.call(AuthGrpc.getAuthStatusMethod(),
-                        AuthStatusRequest.getDefaultInstance()))
-                .then(root.call(ClusterGrpc.getMemberListMethod(),
+    Job inspect(boolean hasAuth) {
+        return root.ask(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance(),
+                list -> list.getUsersList().contains("root") == hasAuth)
+                .then(root.ask(AuthGrpc.getRoleListMethod(),
+                        AuthRoleListRequest.getDefaultInstance(),
+                        list -> list.getRolesList().contains("root") == hasAuth))
+                .then(root.ask(AuthGrpc.getAuthStatusMethod(),
+                        AuthStatusRequest.getDefaultInstance(),
+                        status -> status.getEnabled() == hasAuth))
+                .then(root.ask(ClusterGrpc.getMemberListMethod(),
                         MemberListRequest.newBuilder().setLinearizable(root.chance().once(2))
-                                .build()))
+                                .build(),
+                        list -> list.getMembersList().stream()
+                                .anyMatch(one -> one.getID() == list.getHeader().getMemberId())))
                 .then(root.call(LeaseGrpc.getLeaseLeasesMethod(),
                         LeaseLeasesRequest.getDefaultInstance()))
                 .then(root.call(HealthGrpc.getCheckMethod(),
@@ -171,7 +185,7 @@ record Administration(Script root) {
                 .then(root.call(MaintenanceGrpc.getAlarmMethod(),
                         AlarmRequest.getDefaultInstance()))
                 .then(root.call(MaintenanceGrpc.getHashMethod(), HashRequest.getDefaultInstance()))
-                .then(root.call(MaintenanceGrpc.getHashKVMethod(),
+                .then(root.expecting(EtcdError.COMPACTED).call(MaintenanceGrpc.getHashKVMethod(),
                         HashKVRequest.getDefaultInstance()));
     }
 }

@@ -88,6 +88,10 @@ final class LeaseHolder {
                         checkAge();
                         done.run();
                     } else {
+                        script.checkAnswer(
+                                response.getID() == lease
+                                        && response.getGrantedTTL() == TTL.toSeconds(),
+                                LeaseGrpc.getLeaseTimeToLiveMethod(), response);
                         stage.later(INTERVAL, () -> awaitExpiry(done));
                     }
                 });

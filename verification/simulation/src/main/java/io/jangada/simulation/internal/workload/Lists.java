@@ -7,7 +7,7 @@ import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RangeStreamResponse;
 import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.Request;
-import io.jangada.simulation.internal.check.CallChecks;
+import io.jangada.server.error.EtcdError;
 import io.jangada.simulation.internal.client.Call;
 import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.wire.EtcdWords;
@@ -23,12 +23,14 @@ final class Lists {
 
     static Job of(Script script) {
         Chance chance = script.chance();
-        Job worker = done -> script.client().open(KVGrpc.getRangeStreamMethod(),
+        Job worker = done -> script.expecting(EtcdError.COMPACTED).client().open(
+                KVGrpc.getRangeStreamMethod(),
                 call -> read(script, call, done));
-        Job sorted = script.call(KVGrpc.getRangeMethod(),
-                EtcdWords.range(LIST).toBuilder().setSortOrderValue(chance.between(0, 2))
-                        .setSortTargetValue(chance.between(0, 4)).setKeysOnly(chance.once(2))
-                        .setLimit(chance.below(20)).setMinModRevision(chance.below(2)).build());
+        RangeRequest order = EtcdWords.range(LIST).toBuilder()
+                .setSortOrderValue(chance.between(0, 2))
+                .setSortTargetValue(chance.between(0, 4)).setKeysOnly(chance.once(2))
+                .setLimit(chance.below(20)).setMinModRevision(chance.below(2)).build();
+        Job sorted = script.ask(KVGrpc.getRangeMethod(), order, found -> fits(order, found));
         return script.send(() -> script.batch("jobs/", chance.between(20, 100), 4_000, 0))
                 .then(script.send(() -> script.put("schema", 40_000, 0)))
                 .then(worker.copies(chance.between(1, 6)).beside(script.send(() -> LIST))
@@ -41,6 +43,14 @@ final class Lists {
                                         : List.of(LIST,
                                                 new Request.DeleteRange(LIST.range(), false)),
                                 List.of())));
+    }
+
+    private static boolean fits(RangeRequest request, RangeResponse found) {
+        long count = request.getLimit() == 0
+                ? found.getCount()
+                : Math.min(request.getLimit(), found.getCount());
+        return found.getKvsCount() == count && found.getKvsList().stream()
+                .allMatch(one -> one.getValue().isEmpty() == request.getKeysOnly());
     }
 
     private static void read(Script script, Call<RangeRequest, RangeStreamResponse> call,
@@ -56,8 +66,6 @@ final class Lists {
             if (status.isOk()) {
                 script.recorder().add(script.client(), callNanos, LIST,
                         EtcdWords.response(whole.build(), whole.getHeader().getRevision()));
-            } else if (!givesUp) {
-                CallChecks.ended(script.stage(), KVGrpc.getRangeStreamMethod(), callNanos, status);
             }
             done.run();
         });

@@ -2,8 +2,11 @@
 package io.jangada.simulation.internal.workload;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.jangada.api.auth.Role;
 import io.jangada.api.auth.User;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.internal.LeaseChanges;
 import io.jangada.api.internal.Replay;
 import io.jangada.api.internal.StandbyChange;
@@ -20,6 +23,8 @@ record Migration(Script script) {
     private static final long SOURCE = 1;
     private static final long LEASE = 1;
     private static final long TTL_SECONDS = 600;
+    private static final Status READ_ONLY = Status.FAILED_PRECONDITION
+            .withDescription("jangada: this cluster is a standby, and refuses writes");
 
     Job job() {
         Request.LeaseGrant grant = new Request.LeaseGrant(LEASE, TTL_SECONDS);
@@ -38,12 +43,21 @@ record Migration(Script script) {
                 .then(step(change()
                         .setLeases(LeaseChanges.newBuilder().addGranted(EtcdWords.grant(grant)))))
                 .then(step(change().setUsers(users)))
+                .then(refusedWrites())
                 .then(step(change().setTrial(replay)))
                 .then(step(change().setReplay(replay)))
                 .then(step(change().setCompact(2)))
                 .then(script.call(StandbyGrpc.getGetMethod(),
                         StandbyQuery.newBuilder().setWithUsers(true).build()))
                 .then(step(change().setOpen(2)));
+    }
+
+    private Job refusedWrites() {
+        Mistakes early = new Mistakes(script);
+        return early
+                .fails(READ_ONLY, KVGrpc.getPutMethod(), EtcdWords.put(script.put("early", 0, 0)))
+                .beside(early.fails(READ_ONLY, Renewals.ONCE,
+                        LeaseKeepAliveRequest.newBuilder().setID(LEASE).build()));
     }
 
     private static StandbyChange.Builder change() {

@@ -4,6 +4,7 @@ package io.jangada.simulation.internal.workload;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.jangada.api.auth.Permission;
 import io.jangada.api.etcd.AuthGrpc;
 import io.jangada.api.etcd.AuthRoleAddRequest;
@@ -60,7 +61,7 @@ record Mistakes(Script root) {
         return done -> client.logIn(() -> {
             client.truncateToken();
             client.callOnce(KVGrpc.getRangeMethod(), Client.PROBE, reply -> {
-                check(user, KVGrpc.getRangeMethod(), reply, EtcdError.INVALID_AUTH_TOKEN);
+                check(user, KVGrpc.getRangeMethod(), reply, EtcdError.INVALID_AUTH_TOKEN.status());
                 done.run();
             });
         });
@@ -167,12 +168,17 @@ record Mistakes(Script root) {
     }
 
     <Q extends Message, R> Job fails(EtcdError error, MethodDescriptor<Q, R> method, Q request) {
-        return root.call(method, request, reply -> check(root, method, reply, error));
+        return fails(error.status(), method, request);
+    }
+
+    <Q extends Message, R> Job fails(Status error, MethodDescriptor<Q, R> method, Q request) {
+        return root.expecting(error).call(method, request,
+                reply -> check(root, method, reply, error));
     }
 
     private static void check(Script script, MethodDescriptor<?, ?> method, Reply<?> reply,
-            EtcdError error) {
-        if (CallChecks.isServed(reply.status()) && !reply.is(error)) {
+            Status error) {
+        if (CallChecks.isServed(reply.status()) && !CallChecks.areSame(reply.status(), error)) {
             throw script.stage().broken("a wrong request gets its error",
                     method.getBareMethodName() + " got " + reply.status() + ", not " + error);
         }

@@ -20,12 +20,13 @@ record NestedWrites(Script root) {
 
     void start(Runnable done) {
         Node txn = txn(List.of(), branch(1));
-        root.call(KVGrpc.getTxnMethod(), txn.op.getRequestTxn(), reply -> {
-            if (txn.hasDuplicate ? reply.isOk() : reply.is(EtcdError.DUPLICATE_KEY)) {
-                throw root.stage().broken("a transaction puts a key once",
-                        reply.status() + " for " + txn.op);
-            }
-        }).start(done);
+        root.expecting(EtcdError.DUPLICATE_KEY)
+                .call(KVGrpc.getTxnMethod(), txn.op.getRequestTxn(), reply -> {
+                    if (txn.hasDuplicate ? reply.isOk() : reply.is(EtcdError.DUPLICATE_KEY)) {
+                        throw root.stage().broken("a transaction puts a key once",
+                                reply.status() + " for " + txn.op);
+                    }
+                }).start(done);
     }
 
     private List<Node> branch(int depth) {

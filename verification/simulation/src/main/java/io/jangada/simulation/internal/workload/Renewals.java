@@ -14,7 +14,7 @@ record Renewals(Script script, long lease) {
     /** Longer than any job. */
     private static final Duration TTL = Duration.ofMinutes(10);
     /** The client closes its side after one request, as {@code etcdctl lease keep-alive --once} does. */
-    private static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> ONCE = LeaseGrpc
+    static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> ONCE = LeaseGrpc
             .getLeaseKeepAliveMethod().toBuilder()
             .setType(MethodDescriptor.MethodType.SERVER_STREAMING).build();
 
@@ -39,7 +39,10 @@ record Renewals(Script script, long lease) {
                 if (open.isEmpty()) {
                     call.cancel();
                 }
-            }, status -> done.run());
+            }, status -> {
+                check(!status.isOk(), "the end of its stream");
+                done.run();
+            });
             for (int left = script.chance().once(5) ? 70 : 4; left > 0; left--) {
                 open.add(script.chance().once(4) ? script.unique() : lease);
                 call.send(request(open.getLast()));

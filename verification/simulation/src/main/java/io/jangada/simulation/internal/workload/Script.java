@@ -3,10 +3,12 @@ package io.jangada.simulation.internal.workload;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
+import io.jangada.server.error.EtcdError;
 import io.jangada.simulation.internal.check.CallChecks;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.Recorder;
@@ -17,14 +19,30 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The steps from which a workload builds the jobs of one client. */
 public record Script(Stage stage, Recorder recorder, Client client) {
     /** The keys that begin with {@code prefix}, followed by letters or digits. */
     static KeyRange under(String prefix) {
         return new KeyRange(Bytes.utf8(prefix), Bytes.utf8(prefix + "~"));
+    }
+
+    /** The same script, for calls that may also end with {@code errors}. */
+    Script expecting(EtcdError... errors) {
+        return new Script(stage, recorder,
+                client.expecting(Stream.of(errors).map(EtcdError::status).toList()));
+    }
+
+    Script expecting(Status error) {
+        return new Script(stage, recorder, client.expecting(List.of(error)));
+    }
+
+    Script expectingIf(boolean isPossible, EtcdError error) {
+        return isPossible ? expecting(error) : this;
     }
 
     Chance chance() {
@@ -66,13 +84,29 @@ public record Script(Stage stage, Recorder recorder, Client client) {
         return done -> client.call(method, request, check.andThen(ignored -> done.run()));
     }
 
-    /** Retries a change of users or roles until it succeeds, or until the data refuses it. */
+    /** A call that changes no key. If it succeeds, it must have one response that {@code isRight}. */
+    <Q extends Message, R> Job ask(MethodDescriptor<Q, R> method, Q request, Predicate<R> isRight) {
+        return call(method, request, reply -> checkAnswer(
+                !reply.isOk() || (reply.messages().size() == 1 && isRight.test(reply.value())),
+                method, reply.messages()));
+    }
+
+    void checkAnswer(boolean isRight, MethodDescriptor<?, ?> method, Object answer) {
+        if (!isRight) {
+            throw stage.broken("a response fits its request",
+                    method.getBareMethodName() + " of client " + client.id() + " got " + answer);
+        }
+    }
+
+    /** Retries a change of users or roles until it succeeds, or finds that an earlier attempt has. */
     <Q extends Message, R> Job settle(MethodDescriptor<Q, R> method, Q request) {
         return done -> client.call(method, request, reply -> {
             if (CallChecks.isServed(reply.status())) {
                 done.run();
             } else {
-                pause(Client.BACKOFF).then(settle(method, request)).start(done);
+                Script again = expecting(EtcdError.USER_EXISTS, EtcdError.ROLE_EXISTS,
+                        EtcdError.ROLE_NOT_FOUND);
+                pause(Client.BACKOFF).then(again.settle(method, request)).start(done);
             }
         });
     }

@@ -33,7 +33,7 @@ final class Tenant {
 
     Tenant(Script root, Script user) {
         this.root = root;
-        this.user = user;
+        this.user = user.expecting(EtcdError.PERMISSION_DENIED);
         chance = root.chance();
     }
 
@@ -67,12 +67,15 @@ final class Tenant {
     }
 
     private <Q extends Message, R> Job change(MethodDescriptor<Q, R> method, Q request) {
-        return root.call(method, request, reply -> isCertain &= reply.isOk());
+        return root.expectingIf(!isCertain, EtcdError.PERMISSION_NOT_GRANTED).call(method, request,
+                reply -> isCertain &= reply.isOk());
     }
 
     /* A write needs its permission even in the branch that does not run. */
     private void probe(Runnable done) {
-        Span span = span();
+        Span span = granted.isEmpty() || chance.once(2)
+                ? span()
+                : List.copyOf(granted.keySet()).getLast();
         Job read = user.call(KVGrpc.getRangeMethod(),
                 RangeRequest.newBuilder().setKey(span.key()).setRangeEnd(span.rangeEnd())
                         .setCountOnly(true).build(),

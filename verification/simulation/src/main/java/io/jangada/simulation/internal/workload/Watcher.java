@@ -146,6 +146,10 @@ public final class Watcher {
 
         private void canceled(WatchResponse response) {
             long compacted = response.getCompactRevision();
+            if (response.getCancelReason().contains("permission denied")) {
+                throw stage.broken("every error has a cause",
+                        "a watcher of " + range + " got " + response.getCancelReason());
+            }
             if (!response.getCreated()) {
                 checkEnd("compact revision " + compacted + " " + response.getCancelReason());
             }

@@ -3,12 +3,19 @@ package io.jangada.simulation.internal.workload;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.etcd.AuthGrpc;
+import io.jangada.api.etcd.AuthRoleAddRequest;
+import io.jangada.api.etcd.AuthUserListRequest;
+import io.jangada.api.etcd.HashRequest;
+import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.Event;
 import io.jangada.checker.history.HistoryBuilder;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
+import io.jangada.server.error.EtcdError;
+import io.jangada.simulation.internal.client.ApiRequest;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.RandomRequests;
 import io.jangada.simulation.internal.client.Recorder;
@@ -101,6 +108,13 @@ public final class Workloads {
         }
     }
 
+    /** Starts a user whose permissions change, if authentication is on. */
+    public void startTenant() {
+        if (fitsSetup(Kind.TENANT)) {
+            start(Kind.TENANT.name(), job(Kind.TENANT));
+        }
+    }
+
     private boolean fitsSetup(Kind kind) {
         return switch (kind) {
             case TENANT, TRUNCATED_TOKEN -> setup.hasAuth();
@@ -152,10 +166,11 @@ public final class Workloads {
                 yield contest.enter(application()).copies(2).beside(contest.enter(application()))
                         .beside(contest.observe(script(USER)));
             }
-            case GUEST -> new Administration(script(ROOT)).hostGuest();
+            case GUEST -> new Administration(script(ROOT)).hostGuest(setup.hasAuth());
             case LEARNER -> new Administration(script(ROOT)).tryLearner();
-            case FORBIDDEN -> forbidden(script(USER));
-            case INSPECTION -> new Administration(script(ROOT)).inspect();
+            case FORBIDDEN ->
+                forbidden(script(USER).expectingIf(setup.hasAuth(), EtcdError.PERMISSION_DENIED));
+            case INSPECTION -> new Administration(script(ROOT)).inspect(setup.hasAuth());
             case MISTAKES -> mistakes(script(ROOT));
             case RENEWALS -> Renewals.of(script(USER));
             case TENANT -> tenant(script(ROOT), script("tenant" + clients.size()));
@@ -184,22 +199,45 @@ public final class Workloads {
     private Job smallRequests(Script script) {
         var requests = new RandomRequests(chance, script.client().id(), KEY_COUNT,
                 Script.under("key"));
-        Job one = done -> script.send(requests.next(), response -> {
-            requests.learn(response);
-            done.run();
-        });
+        Job one = done -> {
+            Request request = requests.next();
+            boolean needsRoot = setup.hasAuth() && request instanceof Request.Compact;
+            script.expectingIf(needsRoot, EtcdError.PERMISSION_DENIED).send(request, response -> {
+                requests.learn(response);
+                done.run();
+            });
+        };
         return one.then(script.sleep(THINK_MAX)).times(chance.between(4, 12)).copies(2);
     }
 
-    /** Uses a key outside the user's permission. */
+    /** Uses a key outside the user's permission, and then a method that needs root. */
     private Job forbidden(Script script) {
         Request.Put put = script.put("Secret", 0, 0);
         Request.Op op = chance.oneOf(List.of(put, new Request.Range(put.key()),
                 new Request.DeleteRange(KeyRange.of(put.key()), true)));
         Request request = chance.once(2) ? op : new Request.Txn(List.of(), List.of(), List.of(op));
-        return done -> script.send(request, response -> {
+        Job key = done -> script.send(request, response -> {
             if (setup.hasAuth() && response instanceof Response.Done) {
                 throw stage.broken("a user needs a permission", USER + " has sent " + request);
+            }
+            done.run();
+        });
+        return setup.hasAuth() ? key.then(done -> actAsRoot(script, done)) : key;
+    }
+
+    /* After trouble, a member may not yet know that authentication is on. */
+    private void actAsRoot(Script script, Runnable done) {
+        long callNanos = stage.nanos();
+        ApiRequest<?, ?> request = chance.oneOf(List.<ApiRequest<?, ?>>of(
+                new ApiRequest<>(AuthGrpc.getUserListMethod(),
+                        AuthUserListRequest.getDefaultInstance()),
+                new ApiRequest<>(MaintenanceGrpc.getHashMethod(), HashRequest.getDefaultInstance()),
+                new ApiRequest<>(AuthGrpc.getRoleAddMethod(),
+                        AuthRoleAddRequest.newBuilder().setName("own").build())));
+        request.send(script.client(), reply -> {
+            if (reply.isOk() && stage.troubleSince(callNanos) == Stage.Trouble.NONE) {
+                throw stage.broken("a user needs a permission",
+                        USER + " has called " + request.method().getBareMethodName());
             }
             done.run();
         });

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.world;
 
+import io.jangada.server.error.EtcdError;
 import io.jangada.simulation.internal.kit.Stage;
 import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.internal.socket.ListeningSocket;
@@ -48,6 +49,15 @@ public final class ClientNetwork implements Stage {
     @Override
     public Trouble troubleSince(long nanos) {
         return Trouble.FAULT;
+    }
+
+    /** A world has learners, small memory limits, older versions and full disks. */
+    @Override
+    public boolean explains(EtcdError error, long nanos) {
+        return switch (error) {
+            case NOT_SUPPORTED_FOR_LEARNER, REQUEST_TOO_LARGE, NOT_CAPABLE, NO_SPACE -> true;
+            default -> false;
+        };
     }
 
     @Override

@@ -129,6 +129,11 @@ public final class ServerProcess implements RunningMember {
         return member.node();
     }
 
+    /** Whether the server runs, and knows that it was added as a learner. */
+    public boolean isLearner() {
+        return isRunning() && !hasFailed() && !member.status().stopped() && member.isLearner();
+    }
+
     public MvccStore store() {
         return member.store();
     }
