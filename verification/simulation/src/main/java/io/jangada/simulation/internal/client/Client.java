@@ -35,6 +35,8 @@ public final class Client {
     private static final List<Status> EXPIRED = List.of(
             Connection.statusOfReset(Http2Error.CANCEL.code()),
             Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded"));
+    /** Faster retries would use up a rate limit, and leave nothing for the streams that follow them. */
+    private static final Duration RATE_BACKOFF = Duration.ofSeconds(1);
     private static final Duration PATIENCE_MAX = Duration.ofMillis(40);
     private static final List<EtcdError> NEEDS_LOGIN = List.of(EtcdError.USER_EMPTY,
             EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION);
@@ -131,7 +133,10 @@ public final class Client {
             if (reply.isOk()) {
                 then.accept(reply.value());
             } else {
-                stage.later(BACKOFF, () -> insist(method, request, then));
+                boolean isLimited = reply.is(EtcdError.TOO_MANY_REQUESTS)
+                        && stage.explains(EtcdError.TOO_MANY_REQUESTS, stage.nanos());
+                stage.later(isLimited ? RATE_BACKOFF : BACKOFF,
+                        () -> insist(method, request, then));
             }
         });
     }

@@ -84,6 +84,8 @@ public final class ServerRun implements Stage {
     private final HistoryBuilder history = History.builder(InitialState.EMPTY);
     private final Workloads workloads;
     private final Map<Trouble, Long> troubleEndNanos = new TreeMap<>();
+    /** The clients that know only one server. */
+    private final Map<Long, ServerMachine> pinned = new TreeMap<>();
     private boolean isDropping;
     private boolean mayHaveAlarm;
     /** The member that gets its messages late; 0 if none does. */
@@ -236,7 +238,7 @@ public final class ServerRun implements Stage {
         if (scenario.faults().contains(Fault.PAUSE)) {
             troubles.add(this::pause);
         }
-        if (scenario.faults().contains(Fault.DELAY)) {
+        if (scenario.faults().contains(Fault.DELAY) && setup.hasAuth()) {
             troubles.add(this::lag);
         }
         return troubles;
@@ -277,11 +279,12 @@ public final class ServerRun implements Stage {
         });
     }
 
+    /** A user of this server learns of each grant before the server does. */
     private void lag(ServerMachine machine) {
         during(Trouble.FAULT, () -> {
             tell(machine + " lags");
             laggard = machine.id;
-            workloads.startTenant();
+            pinned.put(workloads.startTenant(), machine);
             awaitWorkloads();
             laggard = 0;
         });
@@ -378,8 +381,8 @@ public final class ServerRun implements Stage {
 
     @Override
     public Channel dial(long client) {
-        ServerMachine machine = chance
-                .oneOf(machines.stream().filter(ServerMachine::isUp).toList());
+        ServerMachine machine = pinned.getOrDefault(client,
+                chance.oneOf(machines.stream().filter(ServerMachine::isUp).toList()));
         tell("client " + client + " connects to " + machine);
         return machine.port().dial(clientLoop, client, chance.span(LATENCY_MIN, LATENCY_MAX));
     }
@@ -398,6 +401,7 @@ public final class ServerRun implements Stage {
     public boolean explains(EtcdError error, long nanos) {
         return switch (error) {
             case USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION -> setup.hasAuth();
+            case TOO_MANY_REQUESTS -> setup.shortage() == Shortage.RATE;
             case REQUEST_TOO_LARGE -> setup.shortage() == Shortage.MEMORY;
             case NO_SPACE -> setup.shortage() == Shortage.SPACE
                     || (mayHaveAlarm && troubleSince(nanos) == Trouble.FAULT);

@@ -108,11 +108,10 @@ public final class Workloads {
         }
     }
 
-    /** Starts a user whose permissions change, if authentication is on. */
-    public void startTenant() {
-        if (fitsSetup(Kind.TENANT)) {
-            start(Kind.TENANT.name(), job(Kind.TENANT));
-        }
+    /** Starts a user whose permissions change, and returns the number of its client. Authentication must be on. */
+    public long startTenant() {
+        start(Kind.TENANT.name(), job(Kind.TENANT));
+        return clients.getLast().id();
     }
 
     private boolean fitsSetup(Kind kind) {
