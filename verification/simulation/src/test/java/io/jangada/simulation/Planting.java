@@ -99,8 +99,9 @@ final class Planting implements AutoCloseable {
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null,
                 StandardCharsets.UTF_8)) {
             StringWriter said = new StringWriter();
-            List<String> options = List.of("--release", "21", "-proc:none", "-nowarn", "-d",
-                    classes.toString());
+            // As in the build. With other options, nested classes change too, and HotSpot 25.0.3 may then lose their nest host.
+            List<String> options = List.of("--release", "21", "-g", "-parameters", "-proc:none",
+                    "-nowarn", "-d", classes.toString());
             if (!compiler.getTask(said, files, null, options, null,
                     files.getJavaFileObjectsFromPaths(changed)).call()) {
                 throw new IllegalArgumentException("does not compile: " + said);
