@@ -2,12 +2,12 @@
 BEGIN {
   FS = ","
   part("admission", 75, "internal.admission internal.scheduler internal.shared.call internal.shared.methods")
-  part("services", 75, "grpc concurrency leader member internal.services internal.services.duties internal.services.writes")
+  part("etcd services", 75, "grpc concurrency leader member internal.services internal.services.duties internal.services.writes")
   part("watch", 75, "watch")
   part("lease", 75, "lease")
   part("auth", 75, "auth auth.internal")
   part("apply", 75, "apply apply.internal")
-  part("life cycle", 50, "internal.lifecycle")
+  part("start and stop", 50, "internal.lifecycle")
   part("all other packages", 0, "")
 }
 
