@@ -526,6 +526,21 @@ class SimulatorScenariosTest {
         });
     }
 
+    /**
+     * An only voter sends no messages. It leads for a moment, serves a read, and fails before the response reaches the client. The check
+     * must know that it has led, although that was between two regular looks at its status.
+     */
+    @Test
+    void knowsThatAnOnlyVoterHasLedForAMoment() {
+        run(1, world -> {
+            Seat only = start(world, 1);
+            await(world, "it applies an entry", () -> world.invariants().appliedMax() > 0);
+            world.kill(only);
+
+            assertThatNoException().isThrownBy(() -> world.invariants().served(1, 0));
+        });
+    }
+
     /** A blocked host cannot destroy its group when the next generation begins without it. Its member rightly stops. */
     @Test
     void founderOfAnOutdatedGenerationMayStop() throws IOException {

@@ -166,6 +166,11 @@ public final class Invariants implements WatchedMachine.Listener {
         keep(() -> steadyLeader.arrived(message));
     }
 
+    /** Called when {@code member} becomes leader. No message tells that of an only voter. */
+    public void elected(long member, long term) {
+        messageChecks.elected(member, term);
+    }
+
     /** Checks the status of {@code member}. */
     public void look(long member) {
         keep(() -> messageChecks.look(member));

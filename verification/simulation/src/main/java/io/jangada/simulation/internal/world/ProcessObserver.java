@@ -59,6 +59,7 @@ record ProcessObserver(World world, ServerProcess process) implements RaftObserv
     public void roleChanged(RoleName role, long term) {
         tell("is " + role + " in term " + term);
         if (role == RoleName.LEADER) {
+            world.invariants().elected(process.id(), term);
             world.leads(process);
         }
     }
