@@ -6,6 +6,7 @@ import static io.jangada.simulation.ScriptedWorld.apply;
 import static io.jangada.simulation.ScriptedWorld.await;
 import static io.jangada.simulation.ScriptedWorld.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.api.etcd.InternalRaftRequest;
@@ -130,6 +131,31 @@ class MemberScenariosTest {
      */
     @Test
     void formerOnlyVoterWithoutItsSnapshotIsRepaired() throws IOException {
+        growAfterASnapshot();
+
+        cluster.isolate(1);
+        cluster.restartOn(1, diskWithoutSnapshots());
+        cluster.runSeconds(5);
+        assertThat(cluster.status(1).votes()).isFalse();
+
+        cluster.heal();
+        cluster.elect(2);
+        cluster.awaitRightToVote(1);
+        assertThat(cluster.applied(1)).containsExactly("alone", "together");
+    }
+
+    /** The same, but the group has shrunk to two voters. The other one cannot lead alone, so the start must fail, and name the remedy. */
+    @Test
+    void formerOnlyVoterWaitsForNoImpossibleRepair() throws IOException {
+        growAfterASnapshot();
+        assertThat(cluster.result(cluster.node(1).membership().remove(2)))
+                .isInstanceOf(ChangeResult.Done.class);
+
+        assertThatThrownBy(() -> cluster.restartOn(1, diskWithoutSnapshots()))
+                .hasMessageContaining("put back the state");
+    }
+
+    private void growAfterASnapshot() throws IOException {
         cluster.keepNoOldEntries();
         cluster.bootstrap(1);
         cluster.elect(1);
@@ -144,21 +170,15 @@ class MemberScenariosTest {
         }
         cluster.write(1, "together");
         cluster.runSeconds(1);
+    }
+
+    private MemoryDisk diskWithoutSnapshots() throws IOException {
         MemoryDisk disk = cluster.disk(1).afterCrash();
         Path snapshots = MemberFiles.DIRECTORY.resolve("snap");
         for (String name : disk.list(snapshots)) {
             disk.vanish(snapshots.resolve(name));
         }
-
-        cluster.isolate(1);
-        cluster.restartOn(1, disk);
-        cluster.runSeconds(5);
-        assertThat(cluster.status(1).votes()).isFalse();
-
-        cluster.heal();
-        cluster.elect(2);
-        cluster.awaitRightToVote(1);
-        assertThat(cluster.applied(1)).containsExactly("alone", "together");
+        return disk;
     }
 
     /**

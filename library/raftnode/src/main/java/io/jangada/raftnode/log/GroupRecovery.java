@@ -347,7 +347,8 @@ public final class GroupRecovery {
                     + " If that is gone, restore a backup in a new place");
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
-                flaw + ". The other members repair this one");
+                flaw + ". The other members repair this one if they can elect a leader."
+                        + " Otherwise, put back the state or the log that is missing");
         lacksState = held.index() <= lastIndex;
         if (!lacksState) {
             host.lost().accept(config.group());
@@ -368,8 +369,15 @@ public final class GroupRecovery {
         if (held.index() > lastIndex) {
             return OnlyVoter.isByConfig(config) && OnlyVoter.is(on.memberId(), held.confState());
         }
-        return (OnlyVoter.isByConfig(config) && !on.hadOthers().test(config.group()))
+        return (OnlyVoter.isByConfig(config) && !showsOthers(on))
                 || OnlyVoter.isByLog(on.memberId(), stored);
+    }
+
+    /* Voters that came after an only voter can repair it if they elect a leader without it. That takes two. */
+    private boolean showsOthers(Host on) throws IOException {
+        return on.hadOthers().test(config.group())
+                && (!OnlyVoter.is(on.memberId(), mark.confState())
+                        || OnlyVoter.laterVoters(on.memberId(), stored).size() >= 2);
     }
 
     /** Lets the log begin after {@code begin}, durably. */
