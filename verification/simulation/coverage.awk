@@ -2,7 +2,7 @@
 BEGIN {
   FS = ","
   part("admission", 75, "internal.admission internal.scheduler internal.shared.call internal.shared.methods")
-  part("etcd services", 75, "grpc concurrency leader member internal.services internal.services.duties internal.services.writes")
+  part("etcd services", 75, "grpc concurrency cluster leader member internal.services internal.services.duties internal.services.writes")
   part("watch", 75, "watch")
   part("lease", 75, "lease")
   part("auth", 75, "auth auth.internal")

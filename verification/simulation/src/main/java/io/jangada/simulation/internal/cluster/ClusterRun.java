@@ -50,6 +50,7 @@ import java.util.function.BooleanSupplier;
 public final class ClusterRun {
     /** The time that a cluster without faults has for each step of its recovery. */
     static final Duration RECOVERY = Duration.ofMinutes(2);
+    private static final Duration PROGRESS_PAUSE_MAX = Duration.ofSeconds(4);
 
     private final World world;
     private final Nemesis nemesis;
@@ -124,7 +125,7 @@ public final class ClusterRun {
     public void begin() {
         world.begin();
         clients.forEach(RoamingClient::begin);
-        watchers.forEach(Watcher::begin);
+        beginWatchers();
         new RecentReads(world).begin();
         nemesis.begin();
         if (!world.shards().isEmpty()) {
@@ -132,6 +133,21 @@ public final class ClusterRun {
             operator.begin();
             world.idleSpells().begin();
         }
+    }
+
+    private void beginWatchers() {
+        Chance chance = Chance.of(world.scenario().seed(), "watch requests");
+        for (Watcher watcher : watchers) {
+            watcher.beginAt(chance.between(0, 1));
+            askForProgress(watcher, chance);
+        }
+    }
+
+    private void askForProgress(Watcher watcher, Chance chance) {
+        world.later(chance.span(World.SHORT, PROGRESS_PAUSE_MAX), () -> {
+            watcher.requestProgress();
+            askForProgress(watcher, chance);
+        });
     }
 
     /** Runs with faults until the simulator's clock shows {@code nanos}. */
@@ -162,7 +178,7 @@ public final class ClusterRun {
             if (response instanceof WatchResponse.Compacted) {
                 world.marks().see(RarePoints.Point.WATCH_COMPACTED);
             } else if (response instanceof WatchResponse.Created
-                    && watch.request().startRevision() > 0) {
+                    && watch.request().startRevision() > 1) {
                 world.marks().see(RarePoints.Point.WATCH_RESUMED);
             }
         }));
@@ -191,6 +207,7 @@ public final class ClusterRun {
         await("no configuration is joint", () -> members().stream()
                 .noneMatch(member -> member.node().status().confState().isJoint()));
         checkHashes();
+        await("every member is ready", () -> members().stream().allMatch(ServerProcess::isReady));
         await("the voters have recorded each other's runs", this::votersKnowEachOther);
         await("whoever was removed hears so", () -> world.running().stream()
                 .map(seat -> seat.process().orElseThrow())

@@ -82,7 +82,7 @@ public final class Expiries {
      * Records a keep-alive whose answer reached the client, and checks that it removed any older
      * checkpoint. The leader answers once the removal is committed, so that entry may still be unapplied (ADR 22).
      *
-     * @param commitIndex the leader's, when it answered
+     * @param commitIndex the cluster's, when the answer arrived
      */
     public void keptAlive(long id, long ttlSeconds, long askedNanos, long commitIndex) {
         if (checkpointNanos.getOrDefault(id, Long.MAX_VALUE) < askedNanos) {

@@ -54,8 +54,20 @@ public final class Watcher {
         isSlow = script.chance().once(5);
     }
 
-    /** Opens a stream. */
-    public void begin() {
+    /** Begins with the events of {@code revision}; 0 means from now on. */
+    public void beginAt(long revision) {
+        nextRevision = revision;
+        begin();
+    }
+
+    /** Asks up to which revision the watcher has all events, if it has a stream. */
+    public void requestProgress() {
+        if (current != null) {
+            current.requestProgress();
+        }
+    }
+
+    void begin() {
         current = null;
         script.client().open(WatchGrpc.getWatchMethod(), call -> current = new Attempt(call));
     }
@@ -65,9 +77,7 @@ public final class Watcher {
         done = then;
         script.client().insist(KVGrpc.getRangeMethod(), Client.PROBE, response -> {
             lastRevision = response.getHeader().getRevision();
-            if (current != null) {
-                current.requestProgress();
-            }
+            requestProgress();
         });
     }
 

@@ -67,7 +67,7 @@ record ProcessObserver(World world, ServerProcess process) implements RaftObserv
     @Override
     public void stopped(Optional<Throwable> failure) {
         tell("stopped" + failure.map(why -> ": " + why).orElse(""));
-        failure.ifPresent(process::failed);
+        failure.ifPresent(process::report);
     }
     private void tell(String what) {
         world.trace().tell("member " + process.id() + " " + what);

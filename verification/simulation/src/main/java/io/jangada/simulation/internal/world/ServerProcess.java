@@ -79,12 +79,17 @@ public final class ServerProcess implements RunningMember {
         throw world.invariants().unexpected(id, thrown);
     }
 
-    /** Stops the server after a {@code failure} in one of its groups. Only the first one counts. */
+    /** Stops the server after a {@code failure} in one of the further groups, which it does not know. */
     public void failed(Throwable failure) {
+        report(failure);
+        server.failed(failure);
+    }
+
+    /** Passes the first failure on. If it is the server's own, the server must stop by itself. */
+    void report(Throwable failure) {
         if (!hasFailed) {
             hasFailed = true;
             firstFailure.accept(failure);
-            server.failed(failure);
         }
     }
 
@@ -94,7 +99,7 @@ public final class ServerProcess implements RunningMember {
     }
 
     /** Whether the server has finished its start. Before that, calls may wait at its port. */
-    boolean isReady() {
+    public boolean isReady() {
         return server.ready().isDone();
     }
 

@@ -121,7 +121,7 @@ final class Supervisor {
             tell(seat, "is gone for good");
             seat.retire();
         } else {
-            process.failed(failure);
+            process.report(failure);
         }
         restart(seat);
     }
