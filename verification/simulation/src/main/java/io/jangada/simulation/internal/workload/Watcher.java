@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** Watches a range on a stream of its own, and resumes on a new stream if that one fails. */
 public final class Watcher {
     private static final Duration PAUSE_MAX = Duration.ofMillis(300);
+    /** So long after {@link #finish}, a slow watcher stops pausing. Otherwise its own backlog could outlast the run. */
+    private static final Duration HURRIES_AFTER = Duration.ofSeconds(30);
 
     private final Script script;
     private final Stage stage;
@@ -37,6 +39,7 @@ public final class Watcher {
     /** 0 before the first response. */
     private long nextRevision;
     private long lastRevision = Long.MAX_VALUE;
+    private long hurriesAtNanos = Long.MAX_VALUE;
     private Runnable done = () -> {};
     private @Nullable Attempt current;
     private boolean hasPaused;
@@ -75,6 +78,7 @@ public final class Watcher {
     /** Ends the watcher once it has all events up to the cluster's present revision. */
     public void finish(Runnable then) {
         done = then;
+        hurriesAtNanos = stage.nanos() + HURRIES_AFTER.toNanos();
         script.client().insist(KVGrpc.getRangeMethod(), Client.PROBE, response -> {
             lastRevision = response.getHeader().getRevision();
             requestProgress();
@@ -130,7 +134,7 @@ public final class Watcher {
                 isLeaving = true;
                 call.send(WatchRequest.newBuilder()
                         .setCancelRequest(WatchCancelRequest.getDefaultInstance()).build());
-            } else if (isSlow && script.chance().once(10)) {
+            } else if (isSlow && stage.nanos() < hurriesAtNanos && script.chance().once(10)) {
                 call.pause();
                 hasPaused = true;
                 script.sleep(PAUSE_MAX).start(call::resume);
