@@ -25,6 +25,10 @@ import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.checker.history.History;
 import io.jangada.mvcc.ReadView;
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeTransition;
+import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
@@ -74,6 +78,7 @@ import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.MemoryDisk;
+import io.jangada.wal.disk.Tear;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -538,6 +543,32 @@ class SimulatorScenariosTest {
             world.kill(only);
 
             assertThatNoException().isThrownBy(() -> world.invariants().served(1, 0));
+        });
+    }
+
+    /**
+     * An only voter stores a change that adds a voter, and crashes before it stores the commit index. After its restart it rightly elects
+     * itself, and applies the change at once. The check must judge that election by the old configuration.
+     */
+    @Test
+    void judgesAnOnlyVoterByTheMembersAtItsElection() {
+        run(1, world -> {
+            Seat only = start(world, 1);
+            await(world, "it is ready", only.process().orElseThrow()::isReady);
+            RaftNode<?> node = only.process().orElseThrow().node();
+            long before = node.status().commit();
+            var unused = node.changeMembership(new ConfChange.V2(
+                    ConfChangeTransition.JOINT_IMPLICIT,
+                    List.of(new ConfChangeSingle(ConfChangeType.ADD_NODE, 2)), Bytes.EMPTY));
+            await(world, "the change is committed", () -> node.status().commit() > before);
+            world.crash(only, Tear.LOSE_ALL);
+
+            world.start(only);
+            await(world, "it leads with the new members", () -> world.status(1)
+                    .filter(status -> status.isLeader() && status.confState().isJoint())
+                    .isPresent());
+
+            assertThatNoException().isThrownBy(() -> world.invariants().look(1));
         });
     }
 

@@ -222,11 +222,13 @@ public final class MessageChecks {
         }
     }
 
-    /** Records a leadership that may end before the next look. The status does not show it yet. */
+    /** Records a leadership that may end, or change its configuration, before the next look. The status does not show it yet. */
     void elected(long member, long term) {
         looks.remove(member);
-        view.status(member)
-                .ifPresent(status -> leases.leads(new InTerm(member, term), status.confState()));
+        view.status(member).ifPresent(status -> {
+            inForce.look(member, status.confState());
+            leases.leads(new InTerm(member, term), status.confState());
+        });
     }
 
     /** Whether all fields that the checks use are equal. */
