@@ -16,6 +16,7 @@ import io.jangada.network.Network;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.ChangeResult;
@@ -127,11 +128,17 @@ class MemberScenariosTest {
 
     /**
      * Member 1 takes a snapshot as the only voter, and its configuration names only itself. Then the group grows, and the member loses that
-     * snapshot. Its log shows the later voters, so it must start, and wait without a vote until they repair it.
+     * snapshot. Its log shows the later voters, so it must start, and wait without a vote until they repair it. An uncommitted
+     * demotion changes nothing about that.
      */
     @Test
     void formerOnlyVoterWithoutItsSnapshotIsRepaired() throws IOException {
         growAfterASnapshot();
+        cluster.drop(Message.AppendRequest.class);
+        var unused = cluster.node(1).changeMembership(new ConfChange.V2(ConfChangeTransition.AUTO,
+                List.of(new ConfChangeSingle(ConfChangeType.ADD_LEARNER_NODE, 3)), Bytes.EMPTY));
+        cluster.runMillis(100);
+        assertThat(cluster.status(1).last().index()).isGreaterThan(cluster.status(1).commit());
 
         cluster.isolate(1);
         cluster.restartOn(1, diskWithoutSnapshots());

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.protocol.internal;
 
 import io.jangada.raft.confchange.ConfChangeCodec;
+import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
@@ -10,7 +11,6 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,34 +28,48 @@ public final class OnlyVoter {
 
     /** Whether the log shows that {@code member} alone votes: at its mark, and no entry adds a voter. Blocks while it reads. */
     public static boolean isByLog(long member, StoredGroup log) throws IOException {
-        return is(member, log.mark().confState())
-                && steps(log).stream().noneMatch(step -> step.type() == ConfChangeType.ADD_NODE);
+        if (!is(member, log.mark().confState())) {
+            return false;
+        }
+        List<Entry> page = log.read(log.mark().index() + 1, PAGE_BYTES);
+        while (!page.isEmpty()
+                && page.stream().noneMatch(OnlyVoter::addsVoter)) {
+            page = log.read(page.getLast().index() + 1, PAGE_BYTES);
+        }
+        return page.isEmpty();
     }
 
-    /** The voters besides {@code member} that the log's entries add, and neither demote nor remove. Blocks while it reads. */
+    private static boolean addsVoter(Entry entry) {
+        return steps(entry).stream().anyMatch(step -> step.type() == ConfChangeType.ADD_NODE);
+    }
+
+    /** The voters besides {@code member} that the log's entries add, and no committed entry demotes or removes. Blocks while it reads. */
     public static Set<Long> laterVoters(long member, StoredGroup log) throws IOException {
         Set<Long> voters = new HashSet<>();
-        for (ConfChangeSingle step : steps(log)) {
-            if (step.type() == ConfChangeType.ADD_NODE) {
-                voters.add(step.nodeId());
-            } else if (step.type() != ConfChangeType.UPDATE_NODE) {
-                voters.remove(step.nodeId());
-            }
+        List<Entry> page = log.read(log.mark().index() + 1, PAGE_BYTES);
+        while (!page.isEmpty()) {
+            page.forEach(entry -> update(voters, entry, entry.index() <= log.hardState().commit()));
+            page = log.read(page.getLast().index() + 1, PAGE_BYTES);
         }
         voters.remove(member);
         return voters;
     }
 
-    private static List<ConfChangeSingle> steps(StoredGroup log) throws IOException {
-        List<ConfChangeSingle> steps = new ArrayList<>();
-        List<Entry> page = log.read(log.mark().index() + 1, PAGE_BYTES);
-        while (!page.isEmpty()) {
-            page.stream().filter(entry -> entry.type() != EntryType.NORMAL)
-                    .flatMap(entry -> ConfChangeCodec.decode(entry.type(), entry.data()).stream())
-                    .forEach(change -> steps.addAll(change.changes()));
-            page = log.read(page.getLast().index() + 1, PAGE_BYTES);
+    private static void update(Set<Long> voters, Entry entry, boolean isCommitted) {
+        for (ConfChangeSingle step : steps(entry)) {
+            if (step.type() == ConfChangeType.ADD_NODE) {
+                voters.add(step.nodeId());
+            } else if (isCommitted && step.type() != ConfChangeType.UPDATE_NODE) {
+                voters.remove(step.nodeId());
+            }
         }
-        return steps;
+    }
+
+    private static List<ConfChangeSingle> steps(Entry entry) {
+        return entry.type() == EntryType.NORMAL
+                ? List.of()
+                : ConfChangeCodec.decode(entry.type(), entry.data()).map(ConfChange::changes)
+                        .orElse(List.of());
     }
 
     /** Whether the program names no other member. That proves nothing: the list may be outdated, or the member may have joined. */
