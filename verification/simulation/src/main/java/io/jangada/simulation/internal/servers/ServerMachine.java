@@ -25,6 +25,7 @@ import io.jangada.simulation.internal.socket.ListeningSocket;
 import io.jangada.simulation.internal.socket.NettyLoop;
 import io.jangada.wal.disk.MemoryDisk;
 import java.util.List;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** A machine of a {@link ServerRun}: its disk, and the whole server that may run on it. */
@@ -110,7 +111,7 @@ final class ServerMachine {
     }
 
     boolean isReady() {
-        return running().member().ready().isDone();
+        return running().member().ready().state() == Future.State.SUCCESS;
     }
 
     MemberLoops loops() {

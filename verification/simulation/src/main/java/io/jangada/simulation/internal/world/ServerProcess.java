@@ -25,6 +25,7 @@ import io.jangada.simulation.internal.socket.NettyLoop;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /** One process of a {@link World}: a whole server, and the further groups that share its host. */
@@ -100,7 +101,7 @@ public final class ServerProcess implements RunningMember {
 
     /** Whether the server has finished its start. Before that, calls may wait at its port. */
     public boolean isReady() {
-        return server.ready().isDone();
+        return server.ready().state() == Future.State.SUCCESS;
     }
 
     public boolean hasFailed() {
