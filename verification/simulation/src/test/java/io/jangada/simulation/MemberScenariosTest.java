@@ -128,17 +128,11 @@ class MemberScenariosTest {
 
     /**
      * Member 1 takes a snapshot as the only voter, and its configuration names only itself. Then the group grows, and the member loses that
-     * snapshot. Its log shows the later voters, so it must start, and wait without a vote until they repair it. An uncommitted
-     * demotion changes nothing about that.
+     * snapshot. Its log shows the later voters, so it must start, and wait without a vote until they repair it.
      */
     @Test
     void formerOnlyVoterWithoutItsSnapshotIsRepaired() throws IOException {
         growAfterASnapshot();
-        cluster.drop(Message.AppendRequest.class);
-        var unused = cluster.node(1).changeMembership(new ConfChange.V2(ConfChangeTransition.AUTO,
-                List.of(new ConfChangeSingle(ConfChangeType.ADD_LEARNER_NODE, 3)), Bytes.EMPTY));
-        cluster.runMillis(100);
-        assertThat(cluster.status(1).last().index()).isGreaterThan(cluster.status(1).commit());
 
         cluster.isolate(1);
         cluster.restartOn(1, diskWithoutSnapshots());
@@ -151,15 +145,18 @@ class MemberScenariosTest {
         assertThat(cluster.applied(1)).containsExactly("alone", "together");
     }
 
-    /** The same, but the group has shrunk to two voters. The other one cannot lead alone, so the start must fail, and name the remedy. */
+    /** The same, but the group is shrinking to two voters, which cannot repair a member. So the start must fail, and name the remedy. */
     @Test
     void formerOnlyVoterWaitsForNoImpossibleRepair() throws IOException {
         growAfterASnapshot();
-        assertThat(cluster.result(cluster.node(1).membership().remove(2)))
-                .isInstanceOf(ChangeResult.Done.class);
+        cluster.drop(Message.AppendResponse.class);
+        var unused = cluster.node(1).changeMembership(new ConfChange.V2(ConfChangeTransition.AUTO,
+                List.of(new ConfChangeSingle(ConfChangeType.ADD_LEARNER_NODE, 2)), Bytes.EMPTY));
+        cluster.runMillis(100);
+        assertThat(cluster.status(3).last().index()).isGreaterThan(cluster.status(1).commit());
 
         assertThatThrownBy(() -> cluster.restartOn(1, diskWithoutSnapshots()))
-                .hasMessageContaining("put back the state");
+                .hasMessageContainingAll("put back the state", "only if no other member leads");
     }
 
     private void growAfterASnapshot() throws IOException {

@@ -342,9 +342,11 @@ public final class GroupRecovery {
      */
     private void beginAnew(AppliedState held, String flaw) throws IOException {
         if (host == null || isOnlyVoter(host, held)) {
+            boolean hadOthers = host != null && host.hadOthers().test(config.group());
             throw new IOException(flaw + ". The group has no other member that could repair "
                     + "this one: keep its files, and put back the state or the log that is missing."
-                    + " If that is gone, restore a backup in a new place");
+                    + " If that is gone, restore a backup in a new place"
+                    + (hadOthers ? ", but only if no other member leads the group" : ""));
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members repair this one if they can elect a leader."

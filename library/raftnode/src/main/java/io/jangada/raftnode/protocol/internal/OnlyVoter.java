@@ -43,23 +43,26 @@ public final class OnlyVoter {
         return steps(entry).stream().anyMatch(step -> step.type() == ConfChangeType.ADD_NODE);
     }
 
-    /** The voters besides {@code member} that the log's entries add, and no committed entry demotes or removes. Blocks while it reads. */
+    /**
+     * The voters besides {@code member} that the log's entries add, and neither demote nor remove. An uncommitted demotion counts, because
+     * the next leader may commit it. Blocks while it reads.
+     */
     public static Set<Long> laterVoters(long member, StoredGroup log) throws IOException {
         Set<Long> voters = new HashSet<>();
         List<Entry> page = log.read(log.mark().index() + 1, PAGE_BYTES);
         while (!page.isEmpty()) {
-            page.forEach(entry -> update(voters, entry, entry.index() <= log.hardState().commit()));
+            page.forEach(entry -> update(voters, entry));
             page = log.read(page.getLast().index() + 1, PAGE_BYTES);
         }
         voters.remove(member);
         return voters;
     }
 
-    private static void update(Set<Long> voters, Entry entry, boolean isCommitted) {
+    private static void update(Set<Long> voters, Entry entry) {
         for (ConfChangeSingle step : steps(entry)) {
             if (step.type() == ConfChangeType.ADD_NODE) {
                 voters.add(step.nodeId());
-            } else if (isCommitted && step.type() != ConfChangeType.UPDATE_NODE) {
+            } else if (step.type() != ConfChangeType.UPDATE_NODE) {
                 voters.remove(step.nodeId());
             }
         }
