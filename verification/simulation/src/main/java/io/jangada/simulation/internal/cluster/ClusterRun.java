@@ -201,7 +201,7 @@ public final class ClusterRun {
         Set<RoamingClient> done = new HashSet<>();
         clients.forEach(RoamingClient::end);
         await("every request ends", () -> clients.stream().allMatch(RoamingClient::isIdle));
-        clients.forEach(client -> write(client, done));
+        world.loop().executeAndWait(() -> clients.forEach(client -> write(client, done)));
         await("every client can write", () -> done.size() == clients.size());
         await("all members have applied the same", this::areEqual);
         await("no configuration is joint", () -> members().stream()
@@ -216,7 +216,8 @@ public final class ClusterRun {
         world.invariants().settle();
         world.retireAllBut(members());
         Set<Watcher> told = new HashSet<>();
-        watchers.forEach(watcher -> watcher.finish(() -> told.add(watcher)));
+        world.loop().executeAndWait(
+                () -> watchers.forEach(watcher -> watcher.finish(() -> told.add(watcher))));
         await("every watcher is told everything", () -> told.size() == watchers.size());
     }
 

@@ -203,7 +203,7 @@ public final class World implements MemberView {
     }
 
     /** The event loop for everything that belongs to no member. */
-    EventLoop loop() {
+    public EventLoop loop() {
         return loop;
     }
 
