@@ -3,11 +3,23 @@ package io.jangada.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.membership.Attributes;
+import io.jangada.api.membership.ClusterMemberAttrSetRequest;
+import io.jangada.checker.history.Bytes;
+import io.jangada.checker.history.KeyRange;
+import io.jangada.checker.history.Request;
+import io.jangada.server.error.EtcdError;
 import io.jangada.simulation.internal.aging.LongRun;
+import io.jangada.simulation.internal.client.Client;
+import io.jangada.simulation.internal.client.Reply;
 import io.jangada.simulation.internal.kit.Trace;
 import io.jangada.simulation.internal.operator.Operator;
 import io.jangada.simulation.internal.repair.RepairRun;
 import io.jangada.simulation.internal.seed.Seeds;
+import io.jangada.simulation.internal.world.ClientNetwork;
+import io.jangada.simulation.wire.EtcdWords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -129,12 +141,40 @@ class SimulationTest {
                 "old member refused", "old member superseded");
     }
 
-    /** A member that lags may propose a request that has become too large when the members apply it. */
+    /** A server proposes a request for single keys without a survey. The members reject it if it is too large. */
     @Tag("thorough")
     @Test
-    void smallMembersAreSparedBeforeAndAfterAProposal() {
-        assertThat(marks(EnumSet.of(Fault.DELAY, Fault.PAUSE), 51, 70))
-                .contains("too large to propose", "too large when applied");
+    void smallMembersAreSparedAfterAProposal() {
+        assertThat(marks(EnumSet.of(Fault.DELAY, Fault.PAUSE), 21, 40))
+                .contains("too large when applied");
+    }
+
+    /** The random clients send no transaction with a range, so a script does. */
+    @Tag("thorough")
+    @Test
+    void smallMembersAreSparedBeforeAProposal() {
+        ScriptedWorld.run(3, world -> {
+            ScriptedWorld.start(world, 1);
+            ScriptedWorld.start(world, 3); // Member 2 would replace the script's limit by its own.
+            world.runUntil(() -> false, Duration.ofSeconds(10));
+            ScriptedWorld.apply(world, InternalRaftRequest.newBuilder().setClusterMemberAttrSet(
+                    ClusterMemberAttrSetRequest.newBuilder().setMemberID(2)
+                            .setMemberAttributes(Attributes.newBuilder().setEntryBytesMax(4_000))));
+            var put = new Request.Put(Bytes.utf8("key"), Bytes.utf8("x".repeat(6_000)), 0, false);
+            ScriptedWorld.apply(world, InternalRaftRequest.newBuilder().setPut(EtcdWords.put(put)));
+            long before = world.commitMax();
+            var txn = new Request.Txn(List.of(),
+                    List.of(new Request.DeleteRange(KeyRange.all(), true)), List.of());
+            var network = new ClientNetwork(world);
+            List<Reply<?>> replies = new ArrayList<>();
+
+            world.later(Duration.ZERO, () -> new Client(network, 1, "").call(KVGrpc.getTxnMethod(),
+                    EtcdWords.txn(txn), replies::add));
+            ScriptedWorld.await(world, "the call ends", () -> !replies.isEmpty());
+
+            assertThat(replies.getFirst().error()).contains(EtcdError.REQUEST_TOO_LARGE);
+            assertThat(world.commitMax()).isEqualTo(before);
+        });
     }
 
     /** Drifting clocks are the only fault, so each seed checks that its first leader stays. */
