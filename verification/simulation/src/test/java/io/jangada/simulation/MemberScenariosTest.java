@@ -134,8 +134,27 @@ class MemberScenariosTest {
     void formerOnlyVoterWithoutItsSnapshotIsRepaired() throws IOException {
         growAfterASnapshot();
 
+        isRepairedOn(diskWithoutSnapshots());
+    }
+
+    /**
+     * The same with a later snapshot, and without the group's address file. A member lacks that file if it crashed between receiving its
+     * first snapshot and restoring it.
+     */
+    @Test
+    void memberWithoutSnapshotAndAddressFileIsRepaired() throws IOException {
+        growAfterASnapshot();
+        var unused = cluster.result(cluster.node(1).takeSnapshot());
+        cluster.runSeconds(1);
+        MemoryDisk disk = diskWithoutSnapshots();
+        empty(disk, "peers");
+
+        isRepairedOn(disk);
+    }
+
+    private void isRepairedOn(MemoryDisk disk) throws IOException {
         cluster.isolate(1);
-        cluster.restartOn(1, diskWithoutSnapshots());
+        cluster.restartOn(1, disk);
         cluster.runSeconds(5);
         assertThat(cluster.status(1).votes()).isFalse();
 
@@ -145,7 +164,7 @@ class MemberScenariosTest {
         assertThat(cluster.applied(1)).containsExactly("alone", "together");
     }
 
-    /** The same, but the group is shrinking to two voters, which cannot repair a member. So the start must fail, and name the remedy. */
+    /** A former only voter loses its snapshot while the group shrinks to two voters, which cannot repair a member. So its start must fail. */
     @Test
     void formerOnlyVoterWaitsForNoImpossibleRepair() throws IOException {
         growAfterASnapshot();
@@ -178,11 +197,15 @@ class MemberScenariosTest {
 
     private MemoryDisk diskWithoutSnapshots() throws IOException {
         MemoryDisk disk = cluster.disk(1).afterCrash();
-        Path snapshots = MemberFiles.DIRECTORY.resolve("snap");
-        for (String name : disk.list(snapshots)) {
-            disk.vanish(snapshots.resolve(name));
-        }
+        empty(disk, "snap");
         return disk;
+    }
+
+    private static void empty(MemoryDisk disk, String subdirectory) throws IOException {
+        Path directory = MemberFiles.DIRECTORY.resolve(subdirectory);
+        for (String name : disk.list(directory)) {
+            disk.vanish(directory.resolve(name));
+        }
     }
 
     /**

@@ -342,11 +342,10 @@ public final class GroupRecovery {
      */
     private void beginAnew(AppliedState held, String flaw) throws IOException {
         if (host == null || isOnlyVoter(host, held)) {
-            boolean hadOthers = host != null && host.hadOthers().test(config.group());
             throw new IOException(flaw + ". The group has no other member that could repair "
                     + "this one: keep its files, and put back the state or the log that is missing."
-                    + " If that is gone, restore a backup in a new place"
-                    + (hadOthers ? ", but only if no other member leads the group" : ""));
+                    + " If that is gone, restore a backup in a new place, but only if no other"
+                    + " member leads the group");
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members repair this one if they can elect a leader."
@@ -375,11 +374,14 @@ public final class GroupRecovery {
                 || OnlyVoter.isByLog(on.memberId(), stored);
     }
 
-    /* Voters that came after an only voter can repair it if they elect a leader without it. That takes two. */
+    /*
+     * Two other voters can elect a leader without this member. The log decides that, because a crash may leave the group's address file
+     * missing or outdated. Without two such voters, the file and the log's mark must both show other members.
+     */
     private boolean showsOthers(Host on) throws IOException {
-        return on.hadOthers().test(config.group())
-                && (!OnlyVoter.is(on.memberId(), mark.confState())
-                        || OnlyVoter.laterVoters(on.memberId(), stored).size() >= 2);
+        return OnlyVoter.otherVoters(on.memberId(), stored).size() >= 2
+                || (on.hadOthers().test(config.group())
+                        && !OnlyVoter.is(on.memberId(), mark.confState()));
     }
 
     /** Lets the log begin after {@code begin}, durably. */

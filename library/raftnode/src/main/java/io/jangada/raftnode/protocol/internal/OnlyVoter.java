@@ -44,11 +44,11 @@ public final class OnlyVoter {
     }
 
     /**
-     * The voters besides {@code member} that the log's entries add, and neither demote nor remove. An uncommitted demotion counts, because
+     * The voters besides {@code member} at the end of the log. An uncommitted demotion counts, because
      * the next leader may commit it. Blocks while it reads.
      */
-    public static Set<Long> laterVoters(long member, StoredGroup log) throws IOException {
-        Set<Long> voters = new HashSet<>();
+    public static Set<Long> otherVoters(long member, StoredGroup log) throws IOException {
+        Set<Long> voters = new HashSet<>(log.mark().confState().voters());
         List<Entry> page = log.read(log.mark().index() + 1, PAGE_BYTES);
         while (!page.isEmpty()) {
             page.forEach(entry -> update(voters, entry));
