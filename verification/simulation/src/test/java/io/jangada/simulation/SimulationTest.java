@@ -149,7 +149,7 @@ class SimulationTest {
                 .contains("too large when applied");
     }
 
-    /** The random clients send no transaction with a range, so a script does. */
+    /** A transaction with a range gets a survey, so it never enters the log if it is too large. */
     @Tag("thorough")
     @Test
     void smallMembersAreSparedBeforeAProposal() {

@@ -97,6 +97,13 @@ public final class RandomRequests {
         return new Request.Put(key(), Bytes.utf8(value), lease, chance.once(3));
     }
 
+    /** Draws a transaction that writes a key, and lists all keys. The server must estimate its size before it proposes it. */
+    public Request putAndList() {
+        var list = new Request.Range(all, 0, 0, Request.Content.KEYS_AND_VALUES,
+                Request.Consistency.LINEARIZABLE);
+        return new Request.Txn(List.of(), List.of(put(), list), List.of());
+    }
+
     private Request txn() {
         Bytes key = key();
         Compare compare = chance.once(3)

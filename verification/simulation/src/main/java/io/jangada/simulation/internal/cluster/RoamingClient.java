@@ -17,6 +17,7 @@ import io.jangada.simulation.internal.client.Recorder;
 import io.jangada.simulation.internal.client.Reply;
 import io.jangada.simulation.internal.kit.RarePoints;
 import io.jangada.simulation.internal.seed.Chance;
+import io.jangada.simulation.internal.seed.Seeds;
 import io.jangada.simulation.internal.world.ServerProcess;
 import io.jangada.simulation.internal.world.World;
 import java.time.Duration;
@@ -82,7 +83,10 @@ final class RoamingClient {
             if (!requests.leases().isEmpty() && renewals.once(8)) {
                 keepAlive(renewals.oneOf(requests.leases()));
             }
-            ask(world.processes(), requests.next(), ignored -> begin());
+            boolean lists = Seeds.hasListsInTxns(world.scenario().seed())
+                    && crowd.chance().once(40);
+            ask(world.processes(), lists ? requests.putAndList() : requests.next(),
+                    ignored -> begin());
         }
     }
 

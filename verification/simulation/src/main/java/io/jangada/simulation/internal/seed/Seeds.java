@@ -24,6 +24,11 @@ public final class Seeds {
         return seed >= FIRST_WITH_SHARDS && seed % STEP == 0;
     }
 
+    /** Whether the clients of the main run list all keys inside some transactions. */
+    public static boolean hasListsInTxns(long seed) {
+        return seed >= FIRST_WITH_SHARDS && !hasShards(seed);
+    }
+
     public static boolean hasQuietGroups(long seed) {
         return Chance.of(seed, "quiet groups").once(3);
     }
