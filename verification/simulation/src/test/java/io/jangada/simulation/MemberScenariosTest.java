@@ -175,7 +175,7 @@ class MemberScenariosTest {
         assertThat(cluster.status(3).last().index()).isGreaterThan(cluster.status(1).commit());
 
         assertThatThrownBy(() -> cluster.restartOn(1, diskWithoutSnapshots()))
-                .hasMessageContainingAll("put back the state", "only if no other member leads");
+                .hasMessageContainingAll("put back the state", "Only if none has it, restore");
     }
 
     private void growAfterASnapshot() throws IOException {

@@ -344,8 +344,9 @@ public final class GroupRecovery {
         if (host == null || isOnlyVoter(host, held)) {
             throw new IOException(flaw + ". The group has no other member that could repair "
                     + "this one: keep its files, and put back the state or the log that is missing."
-                    + " If that is gone, restore a backup in a new place, but only if no other"
-                    + " member leads the group");
+                    + " If that is gone and another member leads, remove this member and add it again."
+                    + " If none can lead, recover the group on a member that has the data."
+                    + " Only if none has it, restore a backup in a new place");
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members repair this one if they can elect a leader."
@@ -375,7 +376,7 @@ public final class GroupRecovery {
     }
 
     /*
-     * Two other voters can elect a leader without this member. The log decides that, because a crash may leave the group's address file
+     * Two other voters may elect a leader without this member. The log names them, because a crash may leave the group's address file
      * missing or outdated. Without two such voters, the file and the log's mark must both show other members.
      */
     private boolean showsOthers(Host on) throws IOException {
