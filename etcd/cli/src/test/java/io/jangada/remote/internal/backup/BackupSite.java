@@ -18,6 +18,7 @@ import io.jangada.remote.internal.restore.Catalog;
 import io.jangada.remote.internal.restore.Moment;
 import io.jangada.remote.internal.restore.Moments;
 import io.jangada.remote.internal.restore.PastState;
+import io.jangada.remote.internal.restore.Verification;
 import io.jangada.server.backup.internal.SnapshotContent;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -43,12 +44,15 @@ import java.util.function.Supplier;
 final class BackupSite implements AutoCloseable {
     static final Duration LAG = Duration.ofMillis(80);
     static final Duration NEVER = Duration.ofDays(3_650);
+    static final Moments MOMENTS = new Moments(Clock.systemUTC());
 
     final SteppedClock clock = new SteppedClock();
     final Path dest;
     /** Without faults. */
     final ChainFiles files;
-    private final Path folder;
+    /** Restores, verifications and undos meet these faults. The commands meet only the archived files. */
+    final ReadFaults readFaults = new ReadFaults();
+    final Path folder;
     private final List<RunningBackup> commands = new ArrayList<>();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
     /** The commands share this lock. A restore excludes them, since a test's retention could delete all files that it has listed. */
@@ -61,6 +65,10 @@ final class BackupSite implements AutoCloseable {
 
     /** The result of a restore. The next restore replaces the file. */
     record Restored(SourceState state, boolean isFromHistory, Path file) {}
+
+    interface Reader<A> {
+        A read(ChainFiles store) throws IOException;
+    }
 
     BackupSite(Path folder) throws IOException {
         this.folder = folder;
@@ -84,6 +92,10 @@ final class BackupSite implements AutoCloseable {
     }
 
     RunningBackup start(List<String> endpoints, Fault own) {
+        return start(endpoints, own, settings);
+    }
+
+    RunningBackup start(List<String> endpoints, Fault own, BackupSettings flags) {
         String name = "  command " + ++startCount + ": ";
         commands.add(new RunningBackup(endpoints, dest,
                 death -> new ChainFiles(
@@ -91,8 +103,9 @@ final class BackupSite implements AutoCloseable {
                             death.at(call);
                             own.at(call);
                             fault.at(call);
+                            readFaults.at(call);
                         }, changes.readLock()), new Progress(line -> note(name + line))),
-                settings));
+                flags));
         return commands.getLast();
     }
 
@@ -165,9 +178,21 @@ final class BackupSite implements AutoCloseable {
     }
 
     private PastState fetch(Moment moment, long chain) throws IOException {
+        return read(store -> Catalog.of(store, MOMENTS, chain).fetch(moment, folder));
+    }
+
+    /** The problems that {@code backup verify} finds. */
+    List<String> verify() throws IOException {
+        return read(store -> new Verification(store, MOMENTS, folder).run(0).problems());
+    }
+
+    /** Runs {@code reader} while no command changes DEST. */
+    <A> A read(Reader<A> reader) throws IOException {
         changes.writeLock().lock();
         try {
-            return Catalog.of(files, new Moments(Clock.systemUTC()), chain).fetch(moment, folder);
+            return reader.read(new ChainFiles(
+                    new FaultyDestination(files.destination(), readFaults, changes.readLock()),
+                    files.progress()));
         } finally {
             changes.writeLock().unlock();
         }

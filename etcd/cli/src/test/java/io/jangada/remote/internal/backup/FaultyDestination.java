@@ -5,6 +5,7 @@ import io.jangada.remote.internal.destination.Destination;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
@@ -33,7 +34,18 @@ record FaultyDestination(Destination real, Fault fault, Lock changes) implements
             }
         };
 
+        Fault NO_DELETIONS = call -> {
+            if (call.method().equals("delete")) {
+                throw new AccessDeniedException(call.name());
+            }
+        };
+
         void at(Call call) throws IOException;
+
+        /** The stream that a reader of the file gets. */
+        default InputStream download(String name, byte[] content) {
+            return new ByteArrayInputStream(content);
+        }
     }
 
     private interface Effect<A> {
@@ -58,7 +70,7 @@ record FaultyDestination(Destination real, Fault fault, Lock changes) implements
     public InputStream read(String name) throws IOException {
         return call("read", name, () -> {
             try (InputStream in = real.read(name)) {
-                return new ByteArrayInputStream(in.readAllBytes());
+                return fault.download(name, in.readAllBytes());
             }
         });
     }

@@ -56,9 +56,9 @@ public final class OneMember implements AutoCloseable {
 
     private static final String ETCD = System.getProperty("jangada.etcd", "etcd");
 
-    private final MemberUrls urls = MemberUrls.free("only");
-    private final EtcdClient root = TestClients.as("root", urls.endpoint());
-    private final EtcdClient app = TestClients.as("app", urls.endpoint());
+    private final MemberUrls urls;
+    private final EtcdClient root;
+    private final EtcdClient app;
     private final Path folder;
     private final LoggedProcess process;
 
@@ -69,11 +69,18 @@ public final class OneMember implements AutoCloseable {
     private final Path data;
 
     private OneMember(Path parent, List<String> program) throws IOException {
+        this(parent, program, MemberUrls.free("only"));
+        start();
+    }
+
+    private OneMember(Path parent, List<String> program, MemberUrls urls) throws IOException {
         this.program = program;
+        this.urls = urls;
+        root = TestClients.as("root", urls.endpoint());
+        app = TestClients.as("app", urls.endpoint());
         folder = Files.createTempDirectory(parent, "member");
         process = new LoggedProcess(folder.resolve("log"));
         data = folder.resolve("data");
-        start();
     }
 
     public static OneMember etcd(Path folder) throws IOException {
@@ -89,6 +96,15 @@ public final class OneMember implements AutoCloseable {
 
     public static OneMember ofRelease(Path folder, Path launcher) throws IOException {
         return new OneMember(folder, List.of(launcher.toString(), "server"));
+    }
+
+    /** Starts a drill's copy on other ports. It has this member's content, name and advertised peer URL, and so its cluster ID. */
+    public OneMember copy(long bump) throws IOException {
+        MemberUrls free = MemberUrls.free(urls.name());
+        OneMember copy = new OneMember(folder, program,
+                new MemberUrls(urls.name(), free.clientUrl(), urls.peerUrl(), free.peerUrl()));
+        copy.startFrom(backUp(), bump);
+        return copy;
     }
 
     /** Starts the member again with this build of Jangada. */
@@ -162,6 +178,10 @@ public final class OneMember implements AutoCloseable {
     /** Skips {@code bump} revisions, unless this is an etcd without {@code etcdutl} beside it. */
     public void restore(Path backup, long bump) throws IOException {
         dropData();
+        startFrom(backup, bump);
+    }
+
+    private void startFrom(Path backup, long bump) throws IOException {
         if (program.isEmpty()) {
             assertDoesNotThrow(() -> Restoration.restore(config(flags()), backup, false,
                     new RevisionBump(bump, bump > 0)));
