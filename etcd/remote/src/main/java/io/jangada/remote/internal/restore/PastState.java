@@ -3,6 +3,7 @@ package io.jangada.remote.internal.restore;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupRevision;
+import io.jangada.api.internal.Users;
 import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.remote.internal.chain.ChainFiles;
@@ -88,6 +89,11 @@ public final class PastState implements AutoCloseable {
     /** The last time, up to the moment, at which the backup saw this state; 0 if the state comes from a snapshot's history. */
     public long timeMillis() {
         return replay.timeMillis();
+    }
+
+    /** The users and roles. */
+    public Users users() throws IOException {
+        return replay.users(content());
     }
 
     /** Passes on each key that existed, in the order of their last changes. */

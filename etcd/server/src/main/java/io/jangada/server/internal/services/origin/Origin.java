@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.services.origin;
 
+import com.google.protobuf.ByteString;
 import io.jangada.network.tcp.Admission;
 import io.jangada.raft.model.Bytes;
 import io.jangada.server.backup.EtcdLog;
@@ -156,6 +157,13 @@ public final class Origin {
             return Optional.empty();
         }
         return Optional.of(other.isComplete() && !isComplete() ? other.with(this) : with(other));
+    }
+
+    /** Whether two encoded origins can belong to one cluster. False if a format is unknown. */
+    public static boolean agree(ByteString one, ByteString other) {
+        return decode(Bytes.wrap(one.toByteArray()))
+                .flatMap(first -> decode(Bytes.wrap(other.toByteArray())).flatMap(first::union))
+                .isPresent();
     }
 
     private Origin with(Origin other) {

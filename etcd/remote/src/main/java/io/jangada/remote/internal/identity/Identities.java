@@ -1,0 +1,84 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.identity;
+
+import com.google.common.hash.Hashing;
+import io.jangada.api.etcd.ClusterGrpc;
+import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.Member;
+import io.jangada.api.etcd.MemberListRequest;
+import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.StatusResponse;
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.BackupSource;
+import io.jangada.api.internal.StandbyState;
+import io.jangada.remote.internal.reader.Side;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** Reads the identity of a running cluster. No call reads values or adds a log entry, so each round can afford them. Stateless. */
+public final class Identities {
+    private Identities() {}
+
+    /** The identity of {@code side} now. */
+    public static BackupSource read(Side side) {
+        // The order of these three calls puts the revision between the two indexes.
+        long indexMin = status(side).getRaftAppliedIndex();
+        long revision = side.revision();
+        StatusResponse after = status(side);
+        BackupSource.Builder source = BackupSource.newBuilder().setRevision(revision)
+                .setIndexMin(indexMin).setIndexMax(after.getRaftIndex())
+                .setTerm(after.getRaftTerm());
+        ClusterGrpc.newBlockingStub(side.channel())
+                .memberList(MemberListRequest.getDefaultInstance())
+                .getMembersList().forEach(member -> source.addMembers(hash(member)));
+        side.client().endpoints().forEach(endpoint -> source.addEndpoints(hash(endpoint)));
+        if (side.isJangada()) {
+            Optional.of(side.standby()).filter(StandbyState::hasOrigin).map(StandbyState::getOrigin)
+                    .ifPresent(source::setOrigin);
+        }
+        return source.build();
+    }
+
+    /** Why {@code side} may not be the source of {@code header}. An empty result does not prove equal content. */
+    public static Optional<Doubt> doubt(BackupHeader header, Side side) {
+        return doubt(header, side, List.of());
+    }
+
+    /** Like {@link #doubt(BackupHeader, Side)}, for a command that may reach the cluster at other endpoints than the backup does. */
+    public static Optional<Doubt> doubtAtAnyEndpoint(BackupHeader header, Side side) {
+        return doubt(header, side, header.getSource().getEndpointsList());
+    }
+
+    private static Optional<Doubt> doubt(BackupHeader header, Side side, List<Long> moreEndpoints) {
+        if (side.clusterId() != header.getCluster()) {
+            return Optional.of(Doubt.OTHER_CLUSTER);
+        }
+        long revision = side.revision();
+        if (revision < header.getRevision()) {
+            return Optional.of(Doubt.BEHIND); // Even during a run: a VM can return to a snapshot of its memory.
+        }
+        if (side.hasRunSince(header.getRunsList())) {
+            return Optional.empty();
+        }
+        return IdentityRule.doubt(header,
+                BackupHeader.newBuilder().setCluster(side.clusterId()).setRevision(revision)
+                        .addAllRuns(side.runs())
+                        .setSource(read(side).toBuilder().addAllEndpoints(moreEndpoints)).build());
+    }
+
+    private static StatusResponse status(Side side) {
+        return MaintenanceGrpc.newBlockingStub(side.channel())
+                .status(StatusRequest.getDefaultInstance());
+    }
+
+    private static long hash(Member member) {
+        return hash(member.getID() + " " + new TreeSet<>(member.getPeerURLsList()) + " "
+                + new TreeSet<>(member.getClientURLsList()));
+    }
+
+    private static long hash(String text) {
+        return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).asLong();
+    }
+}

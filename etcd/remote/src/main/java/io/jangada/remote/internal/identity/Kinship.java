@@ -1,0 +1,48 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.identity;
+
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.chain.Chain;
+import java.io.IOException;
+
+/** How the sources of two chains relate, as far as their headers show. */
+public enum Kinship {
+    /** One member ran during both chains, which proves one history. */
+    SAME_RUN,
+    /** The source looks like the older one after a restart. A copy of its disks at the same addresses can look the same. */
+    SAME_IDENTITY,
+    /** The source was restored, forced, emptied or rolled back: in place, or in a drill with the same addresses. */
+    SAME_ADDRESS,
+    /** The cluster ID, the members or the endpoints differ. */
+    OTHER,
+    /** One chain does not identify its source. */
+    UNKNOWN;
+
+    /** Compares the end of {@code older} with the first segment of {@code newer}. */
+    public static Kinship of(Chain older, Chain newer) throws IOException {
+        if (older.last().isEmpty() || newer.last().isEmpty()) {
+            return UNKNOWN;
+        }
+        BackupHeader end = older.last().orElseThrow().header();
+        Kinship withLast = of(end, newer.last().orElseThrow().header());
+        if (withLast == SAME_RUN) {
+            return withLast;
+        }
+        // A copy's term and index grow again, so its earliest header tells the most.
+        return of(end, newer.first().orElseThrow().header());
+    }
+
+    /** Compares the last header of one chain with a later header of another chain. */
+    public static Kinship of(BackupHeader earlier, BackupHeader later) {
+        return IdentityRule.doubt(earlier, later).map(doubt -> switch (doubt) {
+            case OTHER_CLUSTER, OTHER_MEMBERS, OTHER_ENDPOINTS -> OTHER;
+            case OTHER_ORIGIN, BEHIND, OTHER_LOG -> SAME_ADDRESS;
+            default -> UNKNOWN;
+        }).orElse(IdentityRule.shareRun(earlier, later) ? SAME_RUN : SAME_IDENTITY);
+    }
+
+    /** Whether the chains identify their sources, and show no difference between them. */
+    public boolean isSameSource() {
+        return this == SAME_RUN || this == SAME_IDENTITY;
+    }
+}
