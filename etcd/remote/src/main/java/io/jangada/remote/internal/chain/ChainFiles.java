@@ -19,9 +19,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
@@ -37,10 +35,14 @@ public record ChainFiles(Destination destination, Progress progress) {
     /** Lists the chains with higher numbers than {@code older}, the oldest first. */
     public List<Chain> chainsAfter(long older) throws IOException {
         List<Chain> chains = new ArrayList<>();
-        for (long number : destination.folders().stream()
+        List<Long> numbers = destination.folders().stream()
                 .flatMap(folder -> FileName.chainOf(folder).stream())
-                .filter(number -> number > older).sorted().toList()) {
-            chains.add(chain(number, 0));
+                .filter(number -> number > older).sorted().toList();
+        try (var listings = new ReadAhead<Long, Chain>(numbers, number -> 0,
+                number -> chain(number, 0))) {
+            while (listings.hasNext()) {
+                chains.add(listings.next());
+            }
         }
         chains.removeIf(chain -> chain.files().isEmpty());
         return chains;
@@ -48,11 +50,7 @@ public record ChainFiles(Destination destination, Progress progress) {
 
     /** Lists the files of one chain, from the number {@code first} on. */
     public Chain chain(long number, long first) throws IOException {
-        Map<FileName, Long> sizes = new HashMap<>();
-        destination.files(FileName.folder(number), FileName.prefix(first))
-                .forEach((file, bytes) -> FileName.parse(number, file)
-                        .ifPresent(name -> sizes.put(name, bytes)));
-        return new Chain(this, number, sizes);
+        return new Chain(this, number, Listing.of(destination, number, first));
     }
 
     public Segment segment(FileName file) throws IOException {
@@ -60,7 +58,11 @@ public record ChainFiles(Destination destination, Progress progress) {
     }
 
     BackupManifest manifest(FileName file) throws IOException {
-        return parse(file, Packing.unpack(file, read(file)), BackupManifest.parser(),
+        return manifest(file, read(file));
+    }
+
+    static BackupManifest manifest(FileName file, ByteString packed) throws IOException {
+        return parse(file, Packing.unpack(file, packed), BackupManifest.parser(),
                 BackupManifest::getHeader);
     }
 
@@ -78,7 +80,21 @@ public record ChainFiles(Destination destination, Progress progress) {
         }
     }
 
-    private ByteString read(FileName file) throws IOException {
+    ByteString read(FileName file) throws IOException {
+        try (InputStream in = new ResumingDownload(destination, file)) {
+            return Packing.readLimited(in);
+        }
+    }
+
+    /** Reads only the first byte of {@code file}, and fails as a whole read would. */
+    public void requireReadable(FileName file) throws IOException {
+        try (InputStream in = new ResumingDownload(destination, file)) {
+            in.read();
+        }
+    }
+
+    /* This tries only once, because the writer retries the whole write. */
+    private ByteString readBack(FileName file) throws IOException {
         try (InputStream in = destination.read(file.toString())) {
             return Packing.readLimited(in);
         } catch (NoSuchFileException missing) {
@@ -95,9 +111,9 @@ public record ChainFiles(Destination destination, Progress progress) {
         try {
             destination.create(file.toString(), packed::writeTo);
         } catch (FileAlreadyExistsException ignored) {
-            return read(file).equals(packed); // An earlier try may have succeeded.
+            return readBack(file).equals(packed); // An earlier try may have succeeded.
         }
-        ByteString stored = read(file);
+        ByteString stored = readBack(file);
         if (stored.equals(packed)) {
             return true;
         }
@@ -141,12 +157,12 @@ public record ChainFiles(Destination destination, Progress progress) {
     /** Writes the snapshot of {@code manifest} to {@code out}. If this fails, discard those bytes. */
     public void unpackSnapshot(BackupManifest manifest, OutputStream out) throws IOException {
         FileName file = FileName.of(manifest.getHeader(), Kind.SNAPSHOT);
-        try (InputStream packed = destination.read(file.toString());
+        try (InputStream packed = new ResumingDownload(destination, file);
                 InputStream in = new GZIPInputStream(packed, Packing.BUFFER_BYTES)) {
             if (!copy(in, out, "reading " + file).equals(manifest.getSha256())) {
                 throw new DamagedFileException(file, "is damaged: its SHA-256 is wrong");
             }
-        } catch (NoSuchFileException | ZipException | EOFException malformed) {
+        } catch (ZipException | EOFException malformed) {
             throw new DamagedFileException(file, malformed);
         }
     }

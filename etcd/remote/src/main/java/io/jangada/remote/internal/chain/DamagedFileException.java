@@ -1,11 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.chain;
 
+import io.jangada.remote.internal.destination.UnreadableFileException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 
-/** The destination answers, but a file is missing or wrong. Unlike other failures, this one does not pass. */
+/** The destination answers, but a file is missing, wrong or unreadable. Unlike other failures, this one does not pass. */
 public final class DamagedFileException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -17,16 +18,28 @@ public final class DamagedFileException extends IOException {
     }
 
     DamagedFileException(FileName file, IOException cause) {
-        this(file, cause instanceof NoSuchFileException
-                ? "is missing"
-                : "is damaged: " + (cause instanceof EOFException
-                        ? "it ends too early"
-                        : cause.getMessage()));
+        this(file, switch (cause) {
+            case NoSuchFileException ignored -> "is missing";
+            case UnreadableFileException refused ->
+                (refused.isArchived() ? "is archived: " : "is unreadable: ") + refused.getMessage();
+            case EOFException ignored -> "is damaged: it ends too early";
+            default -> "is damaged: " + cause.getMessage();
+        });
         initCause(cause);
     }
 
-    FileName file() {
+    public FileName file() {
         return file;
+    }
+
+    /** Whether the destination refuses to read the file, which may be intact. */
+    public boolean isUnreadable() {
+        return getCause() instanceof UnreadableFileException;
+    }
+
+    /** Whether the file is unreadable because the store has archived it. */
+    public boolean isArchived() {
+        return getCause() instanceof UnreadableFileException refused && refused.isArchived();
     }
 
     /** Whether the file does not exist. */

@@ -1,12 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.destination;
 
+import io.jangada.server.internal.shared.text.FileErrors;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -27,6 +29,9 @@ import java.util.stream.Stream;
 /** A directory as the destination. If the directory disappears, all calls fail: its volume may be unmounted. */
 public final class DirectoryDestination implements Destination {
     private static final Pattern UNFINISHED = Pattern.compile("\\.jangada-[-0-9a-f]+\\.part");
+    /** The JDK reports ENOSPC and EDQUOT only as text. The launcher's locale keeps that text in English. */
+    private static final Pattern FULL = Pattern
+            .compile("(No space left on device|[Qq]uota exceeded)$");
 
     private final Path root;
     private final String ownPrefix = ".jangada-" + UUID.randomUUID() + "-";
@@ -108,12 +113,24 @@ public final class DirectoryDestination implements Destination {
         } catch (NoSuchFileException missing) {
             existing(root);
             throw missing;
+        } catch (AccessDeniedException denied) {
+            throw UnreadableFileException.denied(FileErrors.message(denied));
         }
     }
 
     @Override
     public void create(String name, Content content) throws IOException {
-        Path file = root.resolve(name);
+        try {
+            write(root.resolve(name), content);
+        } catch (IOException failed) {
+            String message = String.valueOf(failed.getMessage());
+            throw FULL.matcher(message).find()
+                    ? new DestinationFullException(message, failed)
+                    : failed;
+        }
+    }
+
+    private void write(Path file, Content content) throws IOException {
         Path folder = file.resolveSibling("");
         makeDirectory(folder);
         Path part = Files.createTempFile(folder, ownPrefix, ".part");
