@@ -39,6 +39,7 @@ import io.jangada.server.internal.services.Handlers;
 import io.jangada.server.internal.services.StandbyService;
 import io.jangada.server.internal.services.duties.LazyMember;
 import io.jangada.server.internal.services.health.ReportService;
+import io.jangada.server.internal.services.origin.Origin;
 import io.jangada.server.internal.services.space.SpaceService;
 import io.jangada.server.internal.shared.call.Permit;
 import io.jangada.server.leader.LeaderCalls;
@@ -51,6 +52,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The services that clients can call on a member, behind its front door. The starting thread creates them. */
@@ -78,11 +80,13 @@ final class ClientServices implements AutoCloseable {
      * @param sampler chooses calls for distributed tracing
      * @param reports tells the member's judgement of its health
      * @param lazy learns of readers
+     * @param origin how the cluster began
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
             Restrictions restrictions,
             CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
-            Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy) {}
+            Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy,
+            Supplier<Origin> origin) {}
 
     /** The services of a member. {@code hub} runs on the watch loop. */
     ClientServices(Parts parts, WatchHub hub, ServerThreads threads, Platform platform) {
@@ -117,7 +121,7 @@ final class ClientServices implements AutoCloseable {
                 Handlers.of(new MaintenanceService(member, snapshots,
                         parts.corruption()::hashBeforeCompaction)),
                 new HealthService(member).bindService(),
-                Handlers.of(new StandbyService(member, auth, platform.newRandom())),
+                Handlers.of(new StandbyService(member, auth, parts.origin(), platform.newRandom())),
                 new TraceService(parts.traces(), access).bindService(),
                 parts.reports().service(access::isRoot, space).bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService())

@@ -56,7 +56,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         return new ClientServices.Parts(member, shared.auth(), tokens,
                 new LeaderCalls(member, desk, host::ask), shared.restrictions(),
                 group.corruption(), host::ask, traces, timelines, sampler, reports,
-                lazy);
+                lazy, group.data()::origin);
     }
 
     /* The metrics, the console and the doctor all show this one judgement. */

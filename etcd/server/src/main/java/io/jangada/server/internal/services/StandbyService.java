@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.services;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -17,21 +18,26 @@ import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.TlsConfig;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.services.origin.Origin;
 import io.jangada.server.internal.services.writes.CallProposal;
 import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The Standby service. Thread-safe. */
 public final class StandbyService extends StandbyGrpc.StandbyImplBase {
     private final LocalMember member;
     private final AuthStore auth;
+    private final Supplier<Origin> origin;
     private final long run;
 
     /** Serves {@code member}. */
-    public StandbyService(LocalMember member, AuthStore auth, RandomGenerator random) {
+    public StandbyService(LocalMember member, AuthStore auth, Supplier<Origin> origin,
+            RandomGenerator random) {
         this.member = member;
         this.auth = auth;
+        this.origin = origin;
         run = random.nextLong();
     }
 
@@ -61,6 +67,7 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
         return StandbyState.newBuilder().setRecord(StoredStandby.of(member.store()))
                 .setRevision(member.store().revision())
                 .setRun(run).setUsers(users).setRequestBytesMax(member.config().maxRequestBytes())
+                .setOrigin(ByteString.copyFrom(origin.get().encode().asByteBuffer()))
                 .setIgnoresCertificateUsers(
                         member.config().tls().users() != TlsConfig.CertificateUse.USER)
                 .build();
