@@ -100,7 +100,7 @@ public final class Backup {
         }
         List<Chain> chains = job.files().chains();
         hasListed = true;
-        ChainEnd end = ChainEnd.find(chains, source, clock);
+        ChainEnd end = ChainEnd.find(chains, source, job);
         if (end.state() == ChainState.CURRENT && known != null && known.last().equals(end.last())) {
             end = known; // Only the watch shows some gaps.
         }

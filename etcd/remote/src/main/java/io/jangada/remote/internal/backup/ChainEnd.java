@@ -5,6 +5,9 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.history.HistoryProof;
+import io.jangada.remote.internal.identity.Doubt;
+import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Changes;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
@@ -18,54 +21,74 @@ import java.util.Optional;
  * The end of the source's last chain, and whether the source continues it.
  *
  * @param evidence completes the state's meaning; may be empty
+ * @param divergedChain for the header of a new chain
  */
-record ChainEnd(ChainState state, Segment.Link last, String evidence) {
-    /** Clusters with the same flags have the same ID. So a chain that is proved to be the source's comes before a newer one. */
-    static ChainEnd find(List<Chain> chains, Side source, InstantSource clock) throws IOException {
-        Chain own = null;
-        for (Chain chain : chains.reversed()) {
-            Optional<BackupHeader> last = chain.last().map(Segment.Link::header)
-                    .filter(one -> one.getCluster() == source.clusterId());
-            if (last.isPresent() && source.hasRunSince(last.get().getRunsList())) {
-                own = chain;
-                break;
-            }
-            own = own == null && last.isPresent() ? chain : own;
-        }
-        if (own == null) {
+record ChainEnd(ChainState state, Segment.Link last, String evidence, long divergedChain) {
+    ChainEnd(ChainState state, Segment.Link last, String evidence) {
+        this(state, last, evidence, last.header().getDivergedChain());
+    }
+
+    /** Finds the source's chain. If no member has run since its end, this compares the content, which can take as long as a restore. */
+    static ChainEnd find(List<Chain> chains, Side source, Job job) throws IOException {
+        Optional<Chain> own = likeliest(chains, source);
+        if (own.isEmpty()) {
             return new ChainEnd(ChainState.NONE,
                     new Segment.Link(BackupHeader.getDefaultInstance(), ByteString.EMPTY), "");
         }
-        Segment.Link last = own.last().orElseThrow();
+        Segment.Link last = own.get().last().orElseThrow();
         // A newer chain without an intact segment may be the source's too.
-        return last.header().getNumber() < own.lastNumber() || chains.getLast().last().isEmpty()
-                ? new ChainEnd(ChainState.DAMAGED, last, "")
-                : at(last, source, clock);
+        if (last.header().getNumber() < own.get().lastNumber()
+                || chains.getLast().last().isEmpty()) {
+            return new ChainEnd(ChainState.DAMAGED, last, "");
+        }
+        return new HistoryProof(source, job.files(), job.settings().tempDir())
+                .doubtToAppend(own.get())
+                .map(doubt -> doubted(last, doubt))
+                .orElseGet(() -> proved(last, source, job.settings().clock()));
     }
 
+    /* Clusters with the same flags have the same ID. So a chain with the source's identity comes before a newer one. */
+    private static Optional<Chain> likeliest(List<Chain> chains, Side source) throws IOException {
+        Chain newest = null;
+        for (Chain chain : chains.reversed()) {
+            Optional<BackupHeader> last = chain.last().map(Segment.Link::header)
+                    .filter(one -> one.getCluster() == source.clusterId());
+            if (last.isPresent() && Identities.doubt(last.get(), source).isEmpty()) {
+                return Optional.of(chain);
+            }
+            newest = newest == null && last.isPresent() ? chain : newest;
+        }
+        return Optional.ofNullable(newest);
+    }
+
+    /** Reads nothing from DEST, so only a member that has run since {@code last} can prove the history. */
     static ChainEnd at(Segment.Link last, Side source, InstantSource clock) {
+        return Identities.doubt(last.header(), source).map(doubt -> doubted(last, doubt))
+                .orElseGet(() -> source.hasRunSince(last.header().getRunsList())
+                        ? proved(last, source, clock)
+                        : new ChainEnd(ChainState.UNPROVEN, last, ""));
+    }
+
+    private static ChainEnd doubted(Segment.Link last, Doubt doubt) {
+        ChainState state = switch (doubt) {
+            case OTHER_CLUSTER -> ChainState.NONE;
+            case BEHIND -> ChainState.RESTORED;
+            default -> ChainState.UNPROVEN;
+        };
+        return new ChainEnd(state, last, state == ChainState.UNPROVEN ? doubt.text() : "",
+                doubt.isDivergence() ? last.header().getChain() : last.header().getDivergedChain());
+    }
+
+    private static ChainEnd proved(Segment.Link last, Side source, InstantSource clock) {
+        if (clock.millis() < last.header().getTimeMillis() - ChainState.CLOCK_STEP_MILLIS_MAX) {
+            return new ChainEnd(ChainState.CLOCK_BACK, last, "");
+        }
         try {
-            return new ChainEnd(state(last.header(), source, clock), last, "");
+            Changes.requireReachable(source, last.header().getRevision(), "backup");
+            return new ChainEnd(ChainState.CURRENT, last, "");
         } catch (NeedsSnapshot gap) {
             return new ChainEnd(ChainState.GAP, last, Calls.text(gap));
         }
-    }
-
-    private static ChainState state(BackupHeader last, Side source, InstantSource clock) {
-        if (source.clusterId() != last.getCluster()) {
-            return ChainState.NONE;
-        }
-        if (source.revision() < last.getRevision()) {
-            return ChainState.RESTORED;
-        }
-        if (!source.hasRunSince(last.getRunsList())) {
-            return ChainState.UNPROVEN;
-        }
-        if (clock.millis() < last.getTimeMillis() - ChainState.CLOCK_STEP_MILLIS_MAX) {
-            return ChainState.CLOCK_BACK;
-        }
-        Changes.requireReachable(source, last.getRevision(), "backup");
-        return ChainState.CURRENT;
     }
 
     /** Why a new chain begins. */

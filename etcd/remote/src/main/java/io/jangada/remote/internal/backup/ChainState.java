@@ -15,7 +15,7 @@ enum ChainState {
     CLOCK_BACK("the clock has stepped back"),
     /** No watch can bring the next revision. */
     GAP("there is a gap after the last chain"),
-    /** One member has run since the last segment. */
+    /** One member has run since the last segment, or the source has the chain's identity and content. */
     CURRENT("the source continues the last chain");
 
     /** After a smaller step back, the chain's time stands still until the clock has caught up. */

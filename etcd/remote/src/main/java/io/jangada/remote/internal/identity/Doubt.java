@@ -37,6 +37,16 @@ public enum Doubt {
         this.text = text;
     }
 
+    /** Whether the evidence shows another history. The other doubts show another address, or lack evidence. */
+    public boolean isDivergence() {
+        return switch (this) {
+            case BEHIND, OTHER_ORIGIN, OTHER_LOG, OTHER_KEYS, OTHER_USERS -> true;
+            case OTHER_CLUSTER, NO_IDENTITY, OTHER_MEMBERS, OTHER_ENDPOINTS, NO_SNAPSHOT, COMPACTED,
+                    NO_PERMISSION, NOT_COMPARED ->
+                false;
+        };
+    }
+
     /** The reason as a clause, for a message. */
     public String text() {
         return text;

@@ -34,11 +34,14 @@ public enum Kinship {
 
     /** Compares the last header of one chain with a later header of another chain. */
     public static Kinship of(BackupHeader earlier, BackupHeader later) {
+        // A source that was once found to differ stays different, although its term and index grow again.
+        Kinship alike = earlier.getChain() != 0 && earlier.getChain() <= later.getDivergedChain()
+                ? SAME_ADDRESS
+                : SAME_IDENTITY;
         return IdentityRule.doubt(earlier, later).map(doubt -> switch (doubt) {
             case OTHER_CLUSTER, OTHER_MEMBERS, OTHER_ENDPOINTS -> OTHER;
-            case OTHER_ORIGIN, BEHIND, OTHER_LOG -> SAME_ADDRESS;
-            default -> UNKNOWN;
-        }).orElse(IdentityRule.shareRun(earlier, later) ? SAME_RUN : SAME_IDENTITY);
+            default -> doubt.isDivergence() ? SAME_ADDRESS : UNKNOWN;
+        }).orElse(IdentityRule.shareRun(earlier, later) ? SAME_RUN : alike);
     }
 
     /** Whether the chains identify their sources, and show no difference between them. */
