@@ -3,6 +3,7 @@ package io.jangada.cli.internal.backup;
 
 import io.jangada.remote.internal.backup.BackupSettings;
 import io.jangada.remote.internal.backup.BackupStatus;
+import io.jangada.remote.internal.chain.Chain;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -26,6 +27,11 @@ final class BackupMetrics {
                 () -> status.lastSegment().getTimeMillis());
         seconds("snapshot_timestamp", "The time of the newest snapshot; 0 if none is known.",
                 status::snapshotMillis);
+        seconds("oldest_restorable_timestamp", "Oldest restorable time; 0 if unknown.",
+                status::oldestMillis);
+        gauge("incomplete_chains", "Chains that lack history which has not expired.",
+                () -> (double) status.incompleteChainCount());
+        seconds("keep", "The retention period that applies; 0 if unknown.", status::keepMillis);
         seconds("max_lag", "The value of --max-lag.", settings.lagMax()::toMillis);
         seconds("snapshot_interval", "The value of --snapshot-interval.",
                 settings.snapshotInterval()::toMillis);

@@ -12,8 +12,12 @@ import io.jangada.remote.internal.reader.Progress;
 import io.jangada.remote.internal.restore.Moments;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,8 +37,11 @@ final class BackupRunCommand implements Callable<Integer> {
     @Option(names = "--snapshot-interval", paramLabel = "DURATION", defaultValue = "6h", description = "Interval between full snapshots (default: ${DEFAULT-VALUE}).")
     private String snapshotInterval = "";
 
-    @Option(names = "--keep", paramLabel = "DURATION", defaultValue = "7d", description = "Retention period (default: ${DEFAULT-VALUE}).")
-    private String keep = "";
+    @Option(names = "--keep", paramLabel = "DURATION", description = "Retention period (default: the period that DEST records, or 7d).")
+    private @Nullable String keep;
+
+    @Option(names = "--accept-loss-before", paramLabel = "TIME", description = "Stop reporting history that is missing before this RFC 3339 time. Deletes nothing.")
+    private String acceptedLoss = "";
 
     @Option(names = MetricsPort.FLAG, paramLabel = "HOST:PORT", description = "Serve Prometheus /metrics here, without TLS (default: disabled).")
     private String metricsAddress = "";
@@ -52,8 +59,10 @@ final class BackupRunCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         BackupSettings settings = new BackupSettings(duration("--max-lag", lagMax),
                 duration("--snapshot-interval", snapshotInterval),
-                duration("--keep", keep), tempDir.path(), InstantSource.system());
-        if (settings.keep().compareTo(settings.snapshotInterval()) < 0) { // "--keep 3m" may be meant as months.
+                Optional.ofNullable(keep).map(text -> duration("--keep", text)),
+                acceptedLossMillis(), tempDir.path(), InstantSource.system());
+        if (settings.keep().filter(period -> period.compareTo(settings.snapshotInterval()) < 0)
+                .isPresent()) { // "--keep 3m" may be meant as months.
             throw CommandFailure.badArguments(
                     "--keep is " + keep + ", less than --snapshot-interval " + snapshotInterval);
         }
@@ -71,6 +80,24 @@ final class BackupRunCommand implements Callable<Integer> {
                 .orElseThrow(() -> CommandFailure
                         .badArguments(flag + " is " + GoText.quoted(text)
                                 + ", not a duration of at least 1s, such as 90s, 6h or 7d"));
+    }
+
+    /* A relative or future time would also hide later losses, if it stayed in a service's configuration. */
+    private long acceptedLossMillis() {
+        try {
+            Instant time = acceptedLoss.isEmpty() ? Instant.EPOCH : Instant.parse(acceptedLoss);
+            if (time.isBefore(Instant.EPOCH) || time.isAfter(Instant.now())) {
+                throw badAcceptedLoss();
+            }
+            return time.toEpochMilli();
+        } catch (DateTimeParseException ignored) {
+            throw badAcceptedLoss();
+        }
+    }
+
+    private CommandFailure badAcceptedLoss() {
+        return CommandFailure.badArguments("--accept-loss-before is " + GoText.quoted(acceptedLoss)
+                + ", not a time between 1970 and now, such as 2026-03-01T13:05:30Z");
     }
 
     private void run(Backup backup, BackupSettings settings) {

@@ -189,6 +189,7 @@ final class Appender implements AutoCloseable {
         if (segment.getObservation().hasUsers()) {
             header.setUsersStamp(UserReader.stampOf(segment.getObservation().getUsers()));
         }
+        job.history().stamp(header);
         return segment.setHeader(header).build();
     }
 

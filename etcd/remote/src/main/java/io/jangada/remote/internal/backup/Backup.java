@@ -110,13 +110,14 @@ public final class Backup {
         if (end.state() != ChainState.NONE) {
             job.status().leftGap();
         }
-        return new Segment.Link(BackupHeader.newBuilder().setCluster(source.clusterId())
+        BackupHeader.Builder first = BackupHeader.newBuilder().setCluster(source.clusterId())
                 .setChain(chains.isEmpty() ? 1 : chains.getLast().number() + 1)
                 .setReason(end.reason())
                 .setUsersStamp(Observer.userReader(job, source).stamp()).addAllRuns(source.runs())
                 .setRecordedMillis(end.last().header().getRecordedMillis())
-                .setTimeMillis(clock.millis()).setRevision(source.revision()).build(),
-                ByteString.EMPTY);
+                .setTimeMillis(clock.millis()).setRevision(source.revision());
+        job.history().inherit(first, chains);
+        return new Segment.Link(first.build(), ByteString.EMPTY);
     }
 
     private void record(Segment.Link last, Upkeep upkeep) throws IOException {
@@ -165,6 +166,9 @@ public final class Backup {
                 return;
             }
             hasFailed = outcome == Outcome.FAILED;
+            if (hasFailed) {
+                upkeep.writeFailed();
+            }
             retries.progressed();
             upkeep.maybeRun(appender.last(), appender::leases, connection);
             isStoppedBy(next);
@@ -199,6 +203,7 @@ public final class Backup {
                 return;
             }
             if (seen.equals(own.header())) {
+                job.history().stoodBy();
                 job.say("another command appends to chain " + seen.getChain()
                         + "; this one takes over when that one stops");
             }

@@ -10,6 +10,9 @@ public final class BackupStatus {
     private BackupHeader restorable = BackupHeader.getDefaultInstance();
     private long failureCount;
     private long gapCount;
+    private long oldestMillis;
+    private long keepMillis;
+    private long incompleteChainCount;
 
     /** The destination has this segment, which ends a round. */
     synchronized void stored(BackupHeader segment) {
@@ -33,6 +36,12 @@ public final class BackupStatus {
         }
     }
 
+    synchronized void hasHistory(long oldestMillis, long keepMillis, long incompleteChainCount) {
+        this.oldestMillis = oldestMillis;
+        this.keepMillis = keepMillis;
+        this.incompleteChainCount = incompleteChainCount;
+    }
+
     synchronized void failed() {
         failureCount++;
     }
@@ -54,6 +63,21 @@ public final class BackupStatus {
     /** The time of the newest snapshot; 0 if none is known. */
     public synchronized long snapshotMillis() {
         return snapshot.getTimeMillis();
+    }
+
+    /** The oldest restorable time; 0 if none is known. */
+    public synchronized long oldestMillis() {
+        return oldestMillis;
+    }
+
+    /** The retention period that applies; 0 if none is known. */
+    public synchronized long keepMillis() {
+        return keepMillis;
+    }
+
+    /** How many chains lack history that has not expired. */
+    public synchronized long incompleteChainCount() {
+        return incompleteChainCount;
     }
 
     /** How often the source or the destination has failed. */

@@ -8,7 +8,11 @@ import io.jangada.server.internal.shared.text.FileErrors;
 import java.util.List;
 
 /** What the threads of one {@code backup run} share. Thread-safe. */
-record Job(ChainFiles files, BackupSettings settings, BackupStatus status) {
+record Job(ChainFiles files, BackupSettings settings, BackupStatus status, HistoryRecord history) {
+    Job(ChainFiles files, BackupSettings settings, BackupStatus status) {
+        this(files, settings, status, new HistoryRecord(settings, files.progress()));
+    }
+
     void say(String line) {
         files.progress().say(line);
     }

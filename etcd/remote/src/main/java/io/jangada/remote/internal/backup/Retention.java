@@ -1,88 +1,160 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.BackupStart;
 import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.chain.FileName;
-import io.jangada.remote.internal.chain.Span;
+import io.jangada.remote.internal.chain.FileName.Kind;
+import io.jangada.remote.internal.retention.ChainFacts;
+import io.jangada.remote.internal.retention.Expiry;
+import io.jangada.remote.internal.retention.Inventory;
+import io.jangada.remote.internal.retention.Loss;
+import io.jangada.remote.internal.retention.Promises;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.io.OutputStream;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Deletes the files of one cluster that no kept moment needs. Before that, it reads the whole snapshot that takes their place.
+ * Carries out the {@link Expiry}, and reports missing history. For the upkeep's thread.
  *
- * <p>A moment is old only if both clocks say so: the wall clock, and the time for which the backup has recorded since.
+ * <p>It deletes files only after a segment has recorded the new starts, so a crash in between does not look like a loss. The exception is
+ * a destination that accepts no segment, because it may be full.
  */
-record Retention(Job job, long cluster) {
-    void run() throws IOException {
-        List<Chain> own = new ArrayList<>();
-        for (Chain chain : job.files().chains()) {
-            if (chain.last().filter(last -> last.header().getCluster() == cluster).isPresent()) {
-                own.add(chain);
+final class Retention {
+    private final Job job;
+    /** Whether each snapshot was intact. Retries then download nothing. */
+    private final Map<FileName, Boolean> checked = new HashMap<>();
+    /** By chain, in the order of deletion. */
+    private final Map<Long, List<FileName>> expired = new TreeMap<>();
+    private List<BackupStart> starts = List.of();
+    private long keepMillis;
+
+    Retention(Job job) {
+        this.job = job;
+    }
+
+    /** Drops the plan and its evidence. */
+    void reset() {
+        checked.clear();
+        expired.clear();
+    }
+
+    /** Updates the metrics of a command that stands by. */
+    void observe(BackupHeader last) throws IOException {
+        Inventory inventory = Inventory.read(job.files().chains());
+        inventory.chain(last.getChain()).ifPresent(own -> {
+            Promises promises = new Promises(inventory);
+            // Only the writer reports losses: it may be deleting files during this listing.
+            job.status().hasHistory(promises.oldestMillis(promises.next(own, Map.of(), 0)),
+                    job.history().keepMillis(own), 0);
+        });
+    }
+
+    /** Finds the expired files, and proposes the new starts. {@code last} is a recent segment of this command's chain. */
+    void plan(BackupHeader last) throws IOException {
+        expired.clear();
+        Map<Long, Chain> listed = new TreeMap<>();
+        job.files().chains().forEach(chain -> listed.put(chain.number(), chain));
+        Inventory inventory = Inventory.read(List.copyOf(listed.values()));
+        if (last.getNumber() == 0 && !listed.containsKey(last.getChain())) {
+            inventory = inventory.with(ChainFacts.of(last));
+        }
+        ChainFacts own = inventory.chain(last.getChain()).orElseThrow(
+                () -> new IOException("chain " + last.getChain() + " has lost its files"));
+        keepMillis = job.history().keepMillis(own);
+        Expiry expiry = new Expiry(inventory, own, job.nowMillis());
+        Map<Long, Long> cuts = keepMillis == 0
+                ? Map.of()
+                : expiry.cuts(keepMillis,
+                        snapshot -> isIntact(requireNonNull(listed.get(snapshot.getChain())),
+                                snapshot));
+        Promises promises = new Promises(inventory);
+        starts = promises.next(own, cuts, Math.max(job.settings().acceptedLossMillis(),
+                keepMillis == 0 ? 0 : job.nowMillis() - keepMillis));
+        job.history().propose(own, starts);
+        cuts.forEach((chain, cut) -> expired.put(chain,
+                filesBefore(requireNonNull(listed.get(chain)), cut)));
+        expired.values().removeIf(List::isEmpty);
+        report(promises, expiry);
+    }
+
+    private boolean isIntact(Chain chain, BackupHeader snapshot) throws IOException {
+        FileName file = FileName.of(snapshot, Kind.SNAPSHOT);
+        Boolean isIntact = checked.get(file);
+        if (isIntact == null) {
+            try {
+                job.files().unpackSnapshot(chain.manifest(file.number()),
+                        OutputStream.nullOutputStream());
+                isIntact = true;
+            } catch (DamagedFileException damaged) {
+                job.status().failed();
+                job.say("keeping older files, because " + damaged.getMessage());
+                isIntact = false;
             }
+            checked.put(file, isIntact);
         }
-        List<Chain> expired = new ArrayList<>();
-        for (Chain chain : own) {
-            if (isOld(end(chain), end(own.getLast()))) {
-                expired.add(chain);
-            } else {
-                deleteOldBeginning(chain, end(own.getLast()));
-            }
-        }
-        if (!expired.isEmpty() && newestIntact(own.getLast(), own.getLast().spans()).isPresent()) {
-            for (Chain chain : expired) {
-                job.files().destination().deleteUnfinished(FileName.folder(chain.number()));
-                deleteBefore(chain, Long.MAX_VALUE);
-            }
-        }
+        return isIntact;
     }
 
-    private static BackupHeader end(Chain chain) throws IOException {
-        return chain.last()
-                .orElseThrow(
-                        () -> new IOException("chain " + chain.number() + " has lost its files"))
-                .header();
-    }
-
-    private boolean isOld(BackupHeader moment, BackupHeader now) {
-        return Math.min(now.getRecordedMillis() - moment.getRecordedMillis(),
-                job.nowMillis() - moment.getTimeMillis()) > job.settings().keep().toMillis();
-    }
-
-    /* The oldest kept moment needs the last snapshot before it. */
-    private void deleteOldBeginning(Chain chain, BackupHeader now) throws IOException {
-        long first = chain.files().keySet().stream().mapToLong(FileName::number).min()
-                .orElseThrow();
-        long last = end(chain).getNumber(); // It stays, because it shows who owns the chain.
-        Optional<Span> base = newestIntact(chain, chain.spans().stream()
-                .filter(span -> span.start().getNumber() > first && isOld(span.start(), now))
-                .toList());
-        if (base.isPresent()) {
-            deleteBefore(chain, Math.min(last, base.get().start().getNumber()));
-        }
-    }
-
-    private Optional<Span> newestIntact(Chain chain, List<Span> spans) throws IOException {
-        for (Span span : spans.reversed()) {
-            if (chain.hasIntactSnapshot(span)) {
-                return Optional.of(span);
-            }
-            job.status().failed();
-            job.say("keeping older files, because " + chain.damage().getLast().getMessage());
-        }
-        return Optional.empty();
-    }
-
-    private void deleteBefore(Chain chain, long number) throws IOException {
-        List<FileName> old = chain.files().keySet().stream().filter(file -> file.number() < number)
-                .sorted(Comparator.comparing(FileName::kind).thenComparingLong(FileName::number))
+    /* The oldest come first: a crash then leaves no gap, and the locks of a bucket expire in this order. */
+    private static List<FileName> filesBefore(Chain chain, long cut) {
+        return chain.files().keySet().stream().filter(file -> file.number() < cut)
+                .sorted(Comparator.comparingLong(FileName::number).thenComparing(FileName::kind))
                 .toList();
-        for (FileName file : old) {
-            job.files().destination().delete(file.toString());
+    }
+
+    private void report(Promises promises, Expiry expiry) {
+        List<Loss> losses = promises.losses(starts);
+        job.status().hasHistory(promises.oldestMillis(starts), keepMillis, losses.size());
+        for (Loss loss : losses) {
+            job.status().failed();
+            job.say(loss.text());
         }
-        job.say("deleted the old files of chain " + chain.number() + ": " + old.size());
+        promises.inventory().unreadable().forEach(
+                (chain, reason) -> job.say("keeping chain " + chain + ", because " + reason));
+        expiry.periodsMillis(keepMillis).forEach((chain, millis) -> {
+            if (keepMillis > 0 && millis > keepMillis) {
+                job.say("keeping chain " + chain + " for " + HistoryRecord.text(millis)
+                        + ", because it may have another source");
+            }
+        });
+    }
+
+    /** Whether the plan has files left to delete, and the segment {@code last} has recorded it. */
+    boolean mayDeleteAfter(BackupHeader last) {
+        return !expired.isEmpty() && ChainFacts.of(last).starts().equals(starts)
+                && last.getRetention().getKeepMillis() == keepMillis;
+    }
+
+    /** Prunes a destination that refuses the segment after {@code last}, unless another command has written that segment. */
+    void freeSpace(BackupHeader last) throws IOException {
+        plan(last);
+        if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {
+            delete();
+        }
+    }
+
+    /** Deletes the planned files, the oldest chain first. After a failure, the next call retries. */
+    void delete() throws IOException {
+        for (long chain : List.copyOf(expired.keySet())) {
+            List<String> names = requireNonNull(expired.get(chain)).stream().map(FileName::toString)
+                    .toList();
+            if (starts.stream().noneMatch(start -> start.getChain() == chain)) {
+                job.files().destination().deleteUnfinished(FileName.folder(chain));
+            }
+            // A batch can fail in part. A chain's last segment must go last, because it shows whose files are left.
+            job.files().destination().deleteAll(names.subList(0, names.size() - 1));
+            job.files().destination().delete(names.getLast());
+            expired.remove(chain);
+            job.say("deleted the old files of chain " + chain + ": " + names.size());
+        }
     }
 }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.backup;
 
-import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupManifest;
@@ -17,7 +16,6 @@ import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.SnapshotSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,26 +26,38 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The slow work of a backup: it checks that the newest files are still there, takes the snapshots, and applies the retention. It does one
  * job at a time on its own thread, so the segments never wait, and snapshots never pile up.
  */
 final class Upkeep implements AutoCloseable {
-    private static final int ROUNDS_PER_CHECK = 2;
-    /** A snapshot that fails still loads the source. So the pause doubles, up to this many rounds. */
-    private static final int RETRY_ROUNDS_MAX = 64;
+    /** A check costs four requests, so checks follow the segments and not the clock. */
+    private static final int SEGMENTS_PER_CHECK = 15;
+    private static final int ROUNDS_PER_MEMBER_CHECK = 2;
+    /** After this many failed rounds in a row, the destination may be full. */
+    private static final int FAILED_ROUNDS_MIN = 4;
 
     private final Job job;
     private final ExecutorService thread = Executors
             .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("backup-upkeep").factory());
     /* For the command's thread. */
     private Future<?> running = CompletableFuture.completedFuture(true);
-    private int idleRounds = ROUNDS_PER_CHECK;
+    private boolean hasWriteFailed;
+    private long failedRounds;
     /* For the own thread. */
+    private final Retention retention;
+    private final Backoff checkPause = new Backoff();
+    private final Backoff snapshotPause = new Backoff();
+    private final Backoff prunePause = new Backoff();
+    private final Backoff fullPause = new Backoff();
+    /** Counts only the rounds in which this thread was free. */
+    private long round;
+    /** Null unless this command writes. */
+    private @Nullable Connection writing;
     private BackupHeader newest = BackupHeader.getDefaultInstance();
-    private Deadline nextTry = Calls.deadline(Duration.ZERO);
-    private int retryRounds = 1;
+    private BackupHeader checked = BackupHeader.getDefaultInstance();
     private boolean isRetentionDue = true;
 
     /** The source on the connections for which the chain is proved. */
@@ -81,36 +91,130 @@ final class Upkeep implements AutoCloseable {
 
     Upkeep(Job job) {
         this.job = job;
+        retention = new Retention(job);
+    }
+
+    /** Call this before {@link #maybeRun} if the destination has refused the round's segment. */
+    void writeFailed() {
+        hasWriteFailed = true;
     }
 
     /**
      * Call this once a round.
      *
-     * @param leases as of {@code last}; empty unless this command has appended it. Only that command takes snapshots
+     * @param leases as of {@code last}; empty unless this command has appended it. Only that command takes snapshots and prunes
      */
     void maybeRun(Segment.Link last, Supplier<Optional<Map<Long, Long>>> leases,
             Connection source) {
-        if (running.isDone()
-                && (++idleRounds >= ROUNDS_PER_CHECK || last.header().getNumber() == 1)) {
-            Calls.await(running);
-            idleRounds = 0;
-            Optional<Map<Long, Long>> ttls = leases.get();
-            running = thread.submit(() -> {
-                ttls.ifPresent(ignored -> attempt("reach all members", () -> {
+        failedRounds = hasWriteFailed ? failedRounds + 1 : 0;
+        hasWriteFailed = false;
+        if (!running.isDone()) {
+            return;
+        }
+        Calls.await(running);
+        long failed = failedRounds;
+        Optional<Map<Long, Long>> ttls = leases.get();
+        running = thread.submit(() -> {
+            if (++round % ROUNDS_PER_MEMBER_CHECK == 0 && ttls.isPresent()) {
+                attempt("reach all members", () -> {
                     source.side.findRestartedMembers();
                     source.runs = source.side.runs();
-                }));
-                attempt("check " + job.files().destination(), () -> {
-                    boolean isDue = needsSnapshot(last.header());
-                    if (ttls.isPresent() && isOvertaken(last.header(), source)) {
-                        source.isOvertaken = true;
-                    } else if (ttls.isPresent() && isDue && nextTry.isExpired()) {
-                        trySnapshot(last, ttls.get(), source.side);
-                    }
                 });
-                isRetentionDue = isRetentionDue && !attempt("delete old files",
-                        () -> new Retention(job, last.header().getCluster()).run());
+            }
+            if (failed >= FAILED_ROUNDS_MIN) {
+                freeSpace(last.header());
+            } else if (failed == 0) {
+                fullPause.reset();
+                ttls.ifPresentOrElse(known -> runAsWriter(last, known, source),
+                        () -> runAsStandby(last.header()));
+            }
+        });
+    }
+
+    private void runAsWriter(Segment.Link last, Map<Long, Long> leases, Connection source) {
+        BackupHeader header = last.header();
+        if (!source.equals(writing)) {
+            writing = source;
+            checked = BackupHeader.getDefaultInstance();
+            restartRetention();
+        }
+        maybeDelete(header);
+        if (isCheckDue(header) || (isSnapshotDue(header) && snapshotPause.isOver(round))) {
+            attempt(checkPause, "check " + job.files().destination(), () -> {
+                findNewestSnapshot(header);
+                source.isOvertaken = source.isOvertaken || isOvertaken(header, source);
+                checked = header;
+                if (!source.isOvertaken && isSnapshotDue(header) && snapshotPause.isOver(round)) {
+                    isRetentionDue = true; // A snapshot may fail for lack of free space.
+                    attempt(snapshotPause, "take a snapshot",
+                            () -> takeSnapshot(last, leases, source.side));
+                }
             });
+        }
+        if (isRetentionDue && !source.isOvertaken && !isCheckDue(header)) {
+            attempt(prunePause, "find the old files", () -> {
+                retention.plan(header);
+                isRetentionDue = false;
+            });
+        }
+    }
+
+    private void maybeDelete(BackupHeader last) {
+        if (retention.mayDeleteAfter(last)) {
+            attempt(prunePause, "delete old files", retention::delete);
+        }
+    }
+
+    private void runAsStandby(BackupHeader last) {
+        writing = null;
+        if (isCheckDue(last) || (isSnapshotDue(last) && last.getNumber() != checked.getNumber())) {
+            attempt(checkPause, "check " + job.files().destination(), () -> {
+                BackupHeader before = newest;
+                findNewestSnapshot(last);
+                if (!newest.equals(before)) {
+                    retention.observe(last);
+                }
+                checked = last;
+            });
+        }
+    }
+
+    private void freeSpace(BackupHeader last) {
+        if (fullPause.isOver(round)) {
+            fullPause.pauseAfter(round);
+            attempt("delete old files", () -> retention.freeSpace(last));
+        }
+    }
+
+    private void restartRetention() {
+        retention.reset();
+        prunePause.reset();
+        isRetentionDue = true;
+    }
+
+    private boolean isCheckDue(BackupHeader last) {
+        return last.getChain() != checked.getChain()
+                || last.getNumber() >= checked.getNumber() + SEGMENTS_PER_CHECK;
+    }
+
+    private boolean isSnapshotDue(BackupHeader last) {
+        // A wrong clock may have dated the snapshot in the future.
+        long ageMillis = Math.max(job.nowMillis() - newest.getTimeMillis(),
+                last.getRecordedMillis() - newest.getRecordedMillis());
+        return newest.getChain() != last.getChain()
+                || (newest.getNumber() < last.getNumber()
+                        && ageMillis >= job.settings().snapshotInterval().toMillis());
+    }
+
+    /* Does nothing during the pause after a failure. */
+    private void attempt(Backoff pause, String activity, Work work) {
+        if (!pause.isOver(round)) {
+            return;
+        }
+        if (attempt(activity, work)) {
+            pause.reset();
+        } else {
+            pause.pauseAfter(round);
         }
     }
 
@@ -127,7 +231,7 @@ final class Upkeep implements AutoCloseable {
         }
     }
 
-    private boolean needsSnapshot(BackupHeader last) throws IOException {
+    private void findNewestSnapshot(BackupHeader last) throws IOException {
         boolean isKnown = newest.getChain() == last.getChain()
                 && newest.getNumber() <= last.getNumber();
         Chain chain = job.files().chain(last.getChain(), isKnown ? newest.getNumber() : 0);
@@ -136,17 +240,13 @@ final class Upkeep implements AutoCloseable {
             if (isKnown) {
                 job.say("chain " + last.getChain() + " has lost files, and needs a new snapshot. "
                         + String.join("; ", chain.problems()));
-                newest = BackupHeader.getDefaultInstance();
             }
+            newest = BackupHeader.getDefaultInstance();
             job.status().lacksSnapshot(last.getChain());
-            return true;
+        } else {
+            newest = spans.getLast().start();
+            job.status().hasSnapshot(newest);
         }
-        newest = spans.getLast().start();
-        job.status().hasSnapshot(newest);
-        // A wrong clock may have dated the snapshot in the future.
-        long ageMillis = Math.max(last.getTimeMillis() - newest.getTimeMillis(),
-                last.getRecordedMillis() - newest.getRecordedMillis());
-        return ageMillis >= job.settings().snapshotInterval().toMillis();
     }
 
     /* A second command begins a chain if it starts just after a compaction. Its retention can also free the names of the next segments. */
@@ -164,16 +264,6 @@ final class Upkeep implements AutoCloseable {
             source.checkedChain = newer.number();
         }
         return newest.getChain() == last.getChain() && newest.getNumber() > last.getNumber();
-    }
-
-    private void trySnapshot(Segment.Link last, Map<Long, Long> leases, Side source) {
-        isRetentionDue = true;
-        if (attempt("take a snapshot", () -> takeSnapshot(last, leases, source))) {
-            retryRounds = 1;
-        } else {
-            nextTry = Calls.deadline(job.settings().round().multipliedBy(retryRounds));
-            retryRounds = Math.min(RETRY_ROUNDS_MAX, 2 * retryRounds);
-        }
     }
 
     private void takeSnapshot(Segment.Link last, Map<Long, Long> leases, Side source)
@@ -198,6 +288,7 @@ final class Upkeep implements AutoCloseable {
             }
             BackupManifest stored = job.files().addSnapshot(download.bytes(), manifest);
             newest = stored.getHeader();
+            restartRetention();
             job.status().hasSnapshot(newest);
             job.say("saved a snapshot at revision " + newest.getRevision() + ": "
                     + FileName.of(newest, FileName.Kind.SNAPSHOT) + ", "

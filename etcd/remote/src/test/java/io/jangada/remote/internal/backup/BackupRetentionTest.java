@@ -114,6 +114,8 @@ class BackupRetentionTest {
         BackupSettings settings = new BackupSettings(Duration.ofSeconds(10), Duration.ofDays(1),
                 Duration.ofDays(3), folder,
                 InstantSource.fixed(Instant.ofEpochMilli(today * DAY_MILLIS)));
-        new Retention(new Job(files, settings, new BackupStatus()), OWN).run();
+        Retention retention = new Retention(new Job(files, settings, new BackupStatus()));
+        retention.plan(files.chains().getLast().last().orElseThrow().header());
+        retention.delete();
     }
 }

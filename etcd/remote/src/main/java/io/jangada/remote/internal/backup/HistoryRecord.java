@@ -1,0 +1,101 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.BackupStart;
+import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.retention.ChainFacts;
+import io.jangada.remote.internal.retention.Inventory;
+import io.jangada.remote.internal.retention.Lineage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Decides which retention record this command writes into its segments. Thread-safe: one lock. */
+final class HistoryRecord {
+    private final BackupSettings settings;
+    private final Progress progress;
+    private boolean hasStoodBy;
+    private String lastNotice = "";
+    private Proposal proposal = new Proposal(0, List.of(), List.of());
+
+    /** Applies only while the chain still has the starts {@code from}, because another command may have written meanwhile. */
+    private record Proposal(long chain, List<BackupStart> from, List<BackupStart> to) {}
+
+    HistoryRecord(BackupSettings settings, Progress progress) {
+        this.settings = settings;
+        this.progress = progress;
+    }
+
+    /** Another command writes. From now on, this one never shortens the period, even in a later chain. */
+    synchronized void stoodBy() {
+        hasStoodBy = true;
+    }
+
+    /** Completes the header with the number 0 of a new chain. Blocks while it reads the chains. */
+    void inherit(BackupHeader.Builder first, List<Chain> chains) throws IOException {
+        Inventory inventory = Inventory.read(chains);
+        first.setRetention(new Lineage(inventory, first.getCluster()).inheritedBy(first.build()));
+    }
+
+    /** Updates the record in {@code next}, which is a copy of the last segment's header with the next number. */
+    synchronized void stamp(BackupHeader.Builder next) {
+        ChainFacts last = ChainFacts.of(next.clone().setNumber(next.getNumber() - 1).build());
+        next.getRetentionBuilder().setSegment(next.getNumber()).setKeepMillis(keepMillis(last))
+                .clearStarts().addAllStarts(starts(last));
+    }
+
+    /** The period that this command applies after the end of {@code chain}; 0 if it must delete nothing. Logs each new decision. */
+    synchronized long keepMillis(ChainFacts chain) {
+        long recorded = chain.keepMillis();
+        long wanted = settings.keep().map(Duration::toMillis).orElse(recorded);
+        if (hasStoodBy && !chain.hasPeriod()) {
+            notice("keeping all files, because this command stood by and DEST records no retention period. To set one, restart it with --keep");
+            return 0;
+        }
+        if (hasStoodBy && wanted < recorded) {
+            notice("keeping " + text(recorded) + " as DEST records, not " + text(wanted)
+                    + ": a command that stood by never shortens the retention. To shorten it, stop all commands and start one with --keep");
+            return recorded;
+        }
+        if (chain.hasPeriod() && wanted != recorded) {
+            notice("changing the retention period from " + text(recorded) + " to " + text(wanted));
+        }
+        return wanted;
+    }
+
+    /** Lets the next segment of {@code chain} record these starts. */
+    synchronized void propose(ChainFacts chain, List<BackupStart> starts) {
+        proposal = new Proposal(chain.number(), chain.starts(), starts);
+    }
+
+    /** Whether the record has changed since {@code last}, so that even an idle round must write a segment. */
+    synchronized boolean hasNews(BackupHeader last) {
+        ChainFacts chain = ChainFacts.of(last);
+        return !starts(chain).equals(chain.starts());
+    }
+
+    private List<BackupStart> starts(ChainFacts chain) {
+        return proposal.chain() == chain.number() && proposal.from().equals(chain.starts())
+                ? proposal.to()
+                : chain.starts();
+    }
+
+    private void notice(String line) {
+        if (!line.equals(lastNotice)) {
+            lastNotice = line;
+            progress.say(line);
+        }
+    }
+
+    /** A period as {@code --keep} accepts it. */
+    static String text(long millis) {
+        Duration period = Duration.ofMillis(millis);
+        return period.equals(Duration.ofDays(period.toDays()))
+                ? period.toDays() + "d"
+                : GoText.duration(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+}

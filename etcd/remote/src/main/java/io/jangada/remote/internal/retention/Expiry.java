@@ -1,0 +1,102 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.retention;
+
+import io.jangada.api.internal.BackupHeader;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Decides which files the writer of one chain may delete. Immutable.
+ *
+ * <ul>
+ * <li>The writer prunes its own chain, and the chains that it succeeds by the {@link Lineage}.
+ * <li>A restored source may be a drill's copy. So without proof of the same source, an earlier chain keeps at least its own period.
+ * <li>A moment is old only if both clocks say so: the wall clock, and the time for which the backup has recorded since.
+ * <li>Files go only if an intact snapshot takes their place.
+ * </ul>
+ */
+public final class Expiry {
+    /** As a cut: the whole chain has expired. */
+    public static final long ALL = Long.MAX_VALUE;
+    /** A chain that has been silent for less than this time, and less than its period, may still have a writer. */
+    private static final long SILENCE_MILLIS_MIN = Duration.ofHours(1).toMillis();
+
+    private final Inventory inventory;
+    private final ChainFacts own;
+    private final long nowMillis;
+
+    /** Tells whether a snapshot is intact. Each call may cost a download. */
+    public interface SnapshotCheck {
+        boolean isIntact(BackupHeader snapshot) throws IOException;
+    }
+
+    public Expiry(Inventory inventory, ChainFacts own, long nowMillis) {
+        this.inventory = inventory;
+        this.own = own;
+        this.nowMillis = nowMillis;
+    }
+
+    /** For each chain with expired files: the number before which all files may go, or {@link #ALL}. */
+    public Map<Long, Long> cuts(long keepMillis, SnapshotCheck check) throws IOException {
+        Map<Long, Long> cuts = new TreeMap<>();
+        for (Map.Entry<Long, Long> period : periodsMillis(keepMillis).entrySet()) {
+            ChainFacts chain = inventory.chain(period.getKey()).orElseThrow();
+            if (isOld(chain.end(), period.getValue())
+                    && newestIntact(own.snapshots(), check).isPresent()) {
+                cuts.put(chain.number(), ALL);
+            } else {
+                // The oldest kept moment needs the last snapshot before it. The last segment stays, because it has the record.
+                newestIntact(chain.snapshots().stream().filter(one -> isOld(one, period.getValue()))
+                        .toList(), check)
+                        .ifPresent(base -> cuts.put(chain.number(),
+                                Math.min(base.getNumber(), chain.end().getNumber())));
+            }
+        }
+        return cuts;
+    }
+
+    /** The retention period of each chain that the writer may prune now. */
+    public Map<Long, Long> periodsMillis(long keepMillis) {
+        Lineage lineage = new Lineage(inventory, own.end().getCluster());
+        Map<Long, Long> periods = new TreeMap<>(Map.of(own.number(), keepMillis));
+        for (ChainFacts chain : inventory.ofCluster(own.end().getCluster()).reversed()) {
+            lineage.successor(chain.number()).ifPresent(next -> {
+                Long nextMillis = periods.get(next.number());
+                if (nextMillis != null && Lineage.hasSameSource(chain, next)) {
+                    periods.put(chain.number(), nextMillis);
+                } else if (nextMillis != null && hasEnded(chain)) {
+                    periods.put(chain.number(), Math.max(nextMillis, chain.keepMillis()));
+                }
+            });
+        }
+        return periods;
+    }
+
+    /* An unreadable chain may be the true successor. An unknown period may be longer than the default. */
+    private boolean hasEnded(ChainFacts chain) {
+        return inventory.unreadable().keySet().stream().noneMatch(number -> number > chain.number())
+                && isOld(chain.end(),
+                        chain.hasPeriod()
+                                ? Math.min(chain.keepMillis(), SILENCE_MILLIS_MIN)
+                                : chain.keepMillis());
+    }
+
+    private boolean isOld(BackupHeader moment, long periodMillis) {
+        return own.end().getRecordedMillis() - moment.getRecordedMillis() > periodMillis
+                && nowMillis - moment.getTimeMillis() > periodMillis;
+    }
+
+    private static Optional<BackupHeader> newestIntact(List<BackupHeader> snapshots,
+            SnapshotCheck check) throws IOException {
+        for (BackupHeader snapshot : snapshots.reversed()) {
+            if (check.isIntact(snapshot)) {
+                return Optional.of(snapshot);
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,122 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.retention;
+
+import io.jangada.api.internal.BackupAncestry;
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.BackupRetention;
+import io.jangada.api.internal.BackupStart;
+import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.identity.Kinship;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Decides which chain succeeds which, among the chains of one cluster ID. Immutable.
+ *
+ * <p>A chain's successor is the next chain that is proved to have the same source. Without one, it is the first chain that began after
+ * the last segment. Segment numbers show that order, so clocks do not matter.
+ *
+ * <p>A drill's copy has production's cluster ID. At other addresses, it never succeeds production's chains. At the same addresses, it
+ * looks like a real restore, but only until production writes another segment.
+ */
+public final class Lineage {
+    private final Inventory inventory;
+    private final List<ChainFacts> chains;
+
+    public Lineage(Inventory inventory, long cluster) {
+        this.inventory = inventory;
+        chains = inventory.ofCluster(cluster);
+    }
+
+    /** The record with which the chain of {@code first} begins. The inventory must not have that chain yet. */
+    public BackupRetention inheritedBy(BackupHeader first) {
+        BackupAncestry.Builder ancestry = BackupAncestry.newBuilder();
+        Map<Long, BackupStart> starts = new TreeMap<>();
+        List<ChainFacts> related = chains.stream()
+                .filter(chain -> Kinship.of(chain.end(), first) != Kinship.OTHER).toList();
+        for (ChainFacts chain : related) {
+            ancestry.putLastSegments(chain.number(), chain.end().getNumber());
+            if (Kinship.of(chain.end(), first).isSameSource()) {
+                ancestry.addSameSource(chain.number());
+            }
+            for (BackupStart start : bindingStarts(chain)) {
+                starts.put(start.getChain(),
+                        start.getChain() == chain.number()
+                                ? Promises.withEnd(start, chain)
+                                : start);
+                if (inventory.chain(start.getChain()).isEmpty()) {
+                    ancestry.putLastSegments(start.getChain(), start.getEndSegment());
+                }
+            }
+        }
+        return BackupRetention.newBuilder().setAncestry(ancestry).addAllStarts(starts.values())
+                .setKeepMillis(inheritedKeepMillis(related.isEmpty() ? chains : related,
+                        ancestry.getSameSourceList()))
+                .build();
+    }
+
+    /* Without proof, any chain may be production's, so the longest period applies. */
+    private static long inheritedKeepMillis(List<ChainFacts> chains, List<Long> sameSource) {
+        List<ChainFacts> candidates = chains.stream().filter(chain -> sameSource.isEmpty()
+                ? chains.stream().noneMatch(next -> hasSameSource(chain, next))
+                : chain.number() == sameSource.getLast()).toList();
+        return candidates.stream()
+                .allMatch(chain -> chain.end().getRetention().getKeepMillis() == 0)
+                        ? 0
+                        : candidates.stream().mapToLong(ChainFacts::keepMillis).max().orElseThrow();
+    }
+
+    /** The starts in the record of {@code chain} that no other chain has taken over. */
+    List<BackupStart> bindingStarts(ChainFacts chain) {
+        return successor(chain.number()).isPresent()
+                ? List.of()
+                : chain.starts().stream().filter(start -> isBinding(start, chain)).toList();
+    }
+
+    /** Whether only the writer of {@code own} may delete the files from {@code start} on. */
+    boolean isBinding(BackupStart start, ChainFacts own) {
+        long at = start.getChain();
+        while (at < own.number()) {
+            Optional<ChainFacts> next = successor(at);
+            if (next.isEmpty()) {
+                return false;
+            }
+            at = next.get().number();
+        }
+        return at == own.number();
+    }
+
+    /** The records of later chains can also name the successor of a chain that no longer exists. */
+    Optional<ChainFacts> successor(long number) {
+        List<ChainFacts> later = chains.stream().filter(chain -> chain.number() > number).toList();
+        long lastSegment = Math.max(
+                inventory.chain(number).map(chain -> chain.end().getNumber()).orElse(1L),
+                later.stream().mapToLong(next -> ancestry(next).getLastSegmentsOrDefault(number, 0))
+                        .max().orElse(0));
+        return later.stream().filter(next -> ancestry(next).getSameSourceList().contains(number))
+                .findFirst()
+                .or(() -> later.stream().filter(next -> next.end().getRetention().hasAncestry()
+                        ? ancestry(next).getLastSegmentsOrDefault(number, 0) == lastSegment
+                        : followsInTime(number, next)).findFirst());
+    }
+
+    /* Release 0.5.0 has recorded no ancestry. */
+    private boolean followsInTime(long number, ChainFacts next) {
+        long startMillis = next.snapshots().stream().findFirst().orElse(next.end()).getTimeMillis();
+        return inventory.chain(number).map(chain -> chain.end().getTimeMillis() <= startMillis)
+                .orElse(true);
+    }
+
+    /** Whether the period of {@code next} replaces the period of {@code chain}. Release 0.5.0 had one period for all its chains. */
+    static boolean hasSameSource(ChainFacts chain, ChainFacts next) {
+        return next.end().getRetention().hasAncestry()
+                ? ancestry(next).getSameSourceList().contains(chain.number())
+                : chain.number() < next.number() && !chain.end().hasRetention();
+    }
+
+    private static BackupAncestry ancestry(ChainFacts chain) {
+        return chain.end().getRetention().getAncestry();
+    }
+}

@@ -1,0 +1,16 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.retention;
+
+import java.time.Instant;
+
+/** History that the destination should have, and lacks. Some moments between the two times may still be restorable. */
+public record Loss(long chain, long fromMillis, long toMillis) {
+    /** The loss and its remedies, for the operator. */
+    public String text() {
+        Instant end = Instant.ofEpochSecond(toMillis / 1_000 + 1);
+        return "chain " + chain + " lacks history between "
+                + Instant.ofEpochSecond(fromMillis / 1_000) + " and " + end
+                + ", which has not expired. Put its files back, or restart \"backup run\" with --accept-loss-before "
+                + end;
+    }
+}

@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Decides which files of a backup have expired, and which are missing too early (ADR 39). It changes no file. */
+@NullMarked
+package io.jangada.remote.internal.retention;
+
+import org.jspecify.annotations.NullMarked;
