@@ -8,7 +8,6 @@ import io.jangada.remote.internal.output.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +20,7 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
@@ -64,6 +64,7 @@ public final class S3Destination implements Destination {
                         call.toBuilder().forcePathStyle(call.endpoint() != null).build()))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .addPlugin(LegacyMd5Plugin.create())
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
                 .overrideConfiguration(
                         calls -> calls.retryStrategy(AwsRetryStrategy.standardRetryStrategy()));
@@ -142,13 +143,11 @@ public final class S3Destination implements Destination {
 
     @Override
     public void delete(String name) throws IOException {
-        try {
-            S3Errors.call("s3:DeleteObject", address,
-                    () -> client.deleteObject(
-                            request -> request.bucket(address.bucket()).key(address.key(name))));
-        } catch (NoSuchFileException ignored) {
-            // Unlike AWS, some stores report this.
-        }
+        new S3Deletion(client, address).delete(address.key(name));
+    }
+
+    public void deleteAll(List<String> names) throws IOException {
+        new S3Deletion(client, address).deleteAll(names.stream().map(address::key).toList());
     }
 
     @Override

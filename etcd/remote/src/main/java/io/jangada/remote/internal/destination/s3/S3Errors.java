@@ -15,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.security.cert.CertPathBuilderException;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import javax.xml.stream.XMLStreamException;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -24,6 +25,9 @@ import software.amazon.awssdk.core.exception.SdkException;
 /** Turns the SDK's failures into those of a destination. A message has no request ID, so a lasting failure is reported once. */
 final class S3Errors {
     static final String NOT_S3 = "the response is not valid S3 (see --s3-endpoint)";
+
+    /** Ceph and Backblaze refuse with 403 if a bucket is full. Backblaze says so only in the text. */
+    private static final Pattern FULL = Pattern.compile("(?i)Quota ?Exceeded|storage cap exceeded");
 
     private S3Errors() {}
 
@@ -48,6 +52,9 @@ final class S3Errors {
     private static IOException refusal(AwsServiceException refused, String message) {
         if ("NoSuchKey".equals(refused.awsErrorDetails().errorCode())) {
             return new NoSuchFileException(null, null, message);
+        }
+        if (FULL.matcher(reason(refused)).find()) {
+            return new IOException(message, refused);
         }
         return switch (refused.statusCode()) {
             case HttpURLConnection.HTTP_PRECON_FAILED ->

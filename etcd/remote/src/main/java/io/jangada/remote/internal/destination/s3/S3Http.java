@@ -20,6 +20,9 @@ import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 
 /** Configures the SDK's HTTP clients: timeouts, proxies and CAs. Public only because the SDK creates an instance. */
 public final class S3Http implements SdkHttpService {
+    /** A restore reads up to 64 files at once, beside its snapshot and listings. */
+    private static final int CONNECTIONS_MAX = 128;
+
     /** The SDK builds its own clients for STS. Only this property gives them the proxy and AWS_CA_BUNDLE. */
     static void becomeDefault() {
         System.setProperty(SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.property(),
@@ -34,6 +37,7 @@ public final class S3Http implements SdkHttpService {
     static SdkHttpClient.Builder<?> builder(S3Settings settings) {
         ProxyRoutes routes = new ProxyRoutes(settings);
         Apache5HttpClient.Builder builder = Apache5HttpClient.builder()
+                .maxConnections(CONNECTIONS_MAX)
                 .connectionTimeout(settings.stallMax()).socketTimeout(settings.stallMax())
                 .proxyConfiguration(ProxyConfiguration.builder().useSystemPropertyValues(false)
                         .useEnvironmentVariableValues(false).build())
