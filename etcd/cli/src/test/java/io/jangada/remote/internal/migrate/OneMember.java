@@ -154,7 +154,7 @@ public final class OneMember implements AutoCloseable {
         server = null;
     }
 
-    void empty() throws IOException {
+    public void empty() throws IOException {
         dropData();
         start();
     }
