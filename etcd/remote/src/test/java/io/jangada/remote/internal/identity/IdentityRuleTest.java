@@ -66,6 +66,14 @@ class IdentityRuleTest {
     }
 
     @Test
+    void undecidedOriginOfASingleMemberCountsAsPlain() {
+        then.setOrigin(ByteString.copyFrom(Origin.UNDECIDED.encode().asByteBuffer()));
+        assertAccepted(Kinship.SAME_IDENTITY);
+        now.setOrigin(forced(1));
+        assertRefused(Doubt.OTHER_ORIGIN, Kinship.SAME_ADDRESS);
+    }
+
+    @Test
     void refusesAnOriginOfAnUnknownFormat() {
         now.setOrigin(ByteString.copyFromUtf8("unknown"));
         assertRefused(Doubt.OTHER_ORIGIN, Kinship.SAME_ADDRESS);

@@ -159,11 +159,15 @@ public final class Origin {
         return Optional.of(other.isComplete() && !isComplete() ? other.with(this) : with(other));
     }
 
-    /** Whether two encoded origins can belong to one cluster. False if a format is unknown. */
+    /** Whether two serving members with these encoded origins can belong to one cluster. False if a format is unknown. */
     public static boolean agree(ByteString one, ByteString other) {
-        return decode(Bytes.wrap(one.toByteArray()))
-                .flatMap(first -> decode(Bytes.wrap(other.toByteArray())).flatMap(first::union))
-                .isPresent();
+        return ofServing(one).flatMap(first -> ofServing(other).flatMap(first::union)).isPresent();
+    }
+
+    /* A single member meets no peer, and so serves while it is undecided. It must not match a restored or forced one. */
+    private static Optional<Origin> ofServing(ByteString encoded) {
+        return decode(Bytes.wrap(encoded.toByteArray()))
+                .map(origin -> origin.isUndecided() ? PLAIN : origin);
     }
 
     private Origin with(Origin other) {
