@@ -130,6 +130,21 @@ class HistoryProofIT extends BackupScenario {
         assertThat(doubt(member.side())).contains(Doubt.COMPACTED);
     }
 
+    @Test
+    void witnessOutlastsACompactionButSpeaksOnlyForItsRevision() throws IOException {
+        long older = source.put("a").revision();
+        long end = source.put("a").revision();
+        backUp();
+        HistoryProof proof = new HistoryProof(member.side(), site.files, folder);
+        var ofOlder = proof.witness(older).orElseThrow();
+        var ofEnd = proof.witness(end).orElseThrow();
+
+        member.compact(source.put("a").revision());
+
+        assertThat(ofEnd.doubt(site.files.chain(1, 0))).isEmpty();
+        assertThat(ofOlder.doubt(site.files.chain(1, 0))).contains(Doubt.NOT_COMPARED);
+    }
+
     private void use(Product product) throws IOException {
         if (product == Product.ETCD) {
             OneMember etcd = OneMember.etcd(folder);

@@ -6,10 +6,8 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.internal.BackupHeader;
-import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.ChainFiles;
-import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Identities;
@@ -19,17 +17,11 @@ import io.jangada.remote.internal.reader.Download;
 import io.jangada.remote.internal.reader.KeyPages;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.UserReader;
-import io.jangada.remote.internal.restore.Catalog;
-import io.jangada.remote.internal.restore.Moment;
-import io.jangada.remote.internal.restore.Moments;
-import io.jangada.remote.internal.restore.PastState;
 import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -70,63 +62,53 @@ public final class HistoryProof {
         if (last.isEmpty()) {
             return Optional.of(Doubt.NO_SNAPSHOT);
         }
-        return Calls.unless(Status.Code.PERMISSION_DENIED, () -> identity.apply(last.get())
-                .or(() -> cluster.hasRunSince(last.get().getRunsList())
-                        ? Optional.empty()
-                        : compare(chain, last.get())))
-                .orElse(Optional.of(Doubt.NO_PERMISSION));
-    }
-
-    /* A comparison that can never succeed must not stop the backup. So only a lost connection makes the caller retry. */
-    private Optional<Doubt> compare(Chain chain, BackupHeader last) {
-        cluster.userNames(); // Fails without the role root, before the download.
-        if (cluster.compactRevision() > last.getRevision()) {
-            return Optional.of(Doubt.COMPACTED);
-        }
-        if (chain.numbers(FileName.Kind.MANIFEST).isEmpty()) {
-            return Optional.of(Doubt.NO_SNAPSHOT);
-        }
-        try (PastState end = Catalog.of(files, new Moments(Clock.systemUTC()), chain.number())
-                .fetch(new Moment.Latest(), tempDir)) {
-            // A snapshot can be ahead of the last segment, so the end has its own revision.
-            if (end.revision() < last.getRevision()) {
-                return Optional.of(Doubt.NO_SNAPSHOT);
-            }
-            return continuesUsers(end.users()) ? compareKeys(end) : Optional.of(Doubt.OTHER_USERS);
+        try {
+            Optional<Doubt> doubt = identity.apply(last.get());
+            return doubt.isPresent() || cluster.hasRunSince(last.get().getRunsList())
+                    ? doubt
+                    : compare(chain);
         } catch (StatusRuntimeException failed) {
-            if (failed.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+            if (failed.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
                 throw failed;
             }
-            return notCompared(chain, Calls.text(failed));
-        } catch (IOException | UncheckedIOException | CommandFailure failed) {
-            return notCompared(chain, FileErrors.message(failed));
+            return Optional.of(Doubt.NO_PERMISSION);
         }
     }
 
-    /* The cluster keeps no history of users. Newer users replace the chain's in the next round. */
-    private boolean continuesUsers(Users stored) {
-        UserReader reader = new UserReader(cluster,
-                () -> Download.of(cluster, tempDir, files.progress()));
-        long revision = reader.stamp().getRevision();
-        if (revision != stored.getRevision()) {
-            return revision > stored.getRevision();
+    private Optional<Doubt> compare(Chain chain) throws IOException {
+        cluster.userNames(); // Fails without the role root.
+        Optional<Long> end = Witness.endRevision(chain);
+        if (end.isEmpty()) {
+            return Optional.of(Doubt.NO_SNAPSHOT);
         }
-        Users live = reader.all();
-        // "auth enable" keeps the revision, but "auth disable" raises it.
-        return (live.getEnabled() || !stored.getEnabled())
-                && Set.copyOf(live.getUsersList()).equals(Set.copyOf(stored.getUsersList()))
-                && Set.copyOf(live.getRolesList()).equals(Set.copyOf(stored.getRolesList()));
+        if (cluster.revision() < end.get()) {
+            return Optional.of(Doubt.BEHIND);
+        }
+        Optional<Witness> witness = witness(end.get());
+        return witness.isPresent()
+                ? witness.get().doubt(chain)
+                : Optional.of(cluster.compactRevision() > end.get()
+                        ? Doubt.COMPACTED
+                        : Doubt.NOT_COMPARED);
     }
 
-    private Optional<Doubt> compareKeys(PastState end) throws IOException {
-        Optional<KeyDigest> live = liveKeys(end.revision());
-        if (live.isEmpty()) {
-            return Optional
-                    .of(cluster.revision() < end.revision() ? Doubt.BEHIND : Doubt.COMPACTED);
+    /**
+     * Reads the cluster's half of a comparison, which works while DEST fails. Empty if the cluster lacks {@code revision}, or cannot send it.
+     *
+     * @throws StatusRuntimeException only if the member is unavailable. A read that always fails must not stop the backup
+     */
+    public Optional<Witness> witness(long revision) {
+        try {
+            UserReader users = new UserReader(cluster,
+                    () -> Download.of(cluster, tempDir, files.progress()));
+            return liveKeys(revision)
+                    .map(keys -> new Witness(files, tempDir, revision, keys, users.all()));
+        } catch (StatusRuntimeException failed) {
+            cluster.revision(); // Fails if the connection is lost. The next one may succeed.
+            return unread(Calls.text(failed));
+        } catch (UncheckedIOException | CommandFailure failed) {
+            return unread(FileErrors.message(failed));
         }
-        KeyDigest stored = new KeyDigest();
-        end.forEachKey(stored::add);
-        return stored.matches(live.get()) ? Optional.empty() : Optional.of(Doubt.OTHER_KEYS);
     }
 
     /* Empty if the cluster lacks the revision. */
@@ -148,12 +130,12 @@ public final class HistoryProof {
         return Optional.empty();
     }
 
-    private Optional<Doubt> notCompared(Chain chain, String cause) {
+    private Optional<Witness> unread(String cause) {
         if (Thread.currentThread().isInterrupted()) {
             throw Calls.interrupted();
         }
-        files.progress().say("warning: cannot compare chain " + chain.number() + " with the "
-                + cluster.name() + ": " + cause);
-        return Optional.of(Doubt.NOT_COMPARED);
+        files.progress()
+                .say("warning: cannot compare the " + cluster.name() + " with its chain: " + cause);
+        return Optional.empty();
     }
 }

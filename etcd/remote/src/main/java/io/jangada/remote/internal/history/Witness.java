@@ -1,0 +1,90 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.history;
+
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.Users;
+import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.chain.Span;
+import io.jangada.remote.internal.identity.Doubt;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.restore.Catalog;
+import io.jangada.remote.internal.restore.Moment;
+import io.jangada.remote.internal.restore.Moments;
+import io.jangada.remote.internal.restore.PastState;
+import io.jangada.server.internal.shared.text.FileErrors;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+
+/** A cluster's keys at one revision as a digest, and its users soon after. A later compaction does not affect it. Immutable. */
+public final class Witness {
+    private final ChainFiles files;
+    private final Path tempDir;
+    private final long revision;
+    private final KeyDigest keys;
+    private final Users users;
+
+    Witness(ChainFiles files, Path tempDir, long revision, KeyDigest keys, Users users) {
+        this.files = files;
+        this.tempDir = tempDir;
+        this.revision = revision;
+        this.keys = keys;
+        this.users = users;
+    }
+
+    /** Empty if {@code chain} ends with this content. Reads only DEST, and leaves the identity to the caller. */
+    public Optional<Doubt> doubt(Chain chain) throws IOException {
+        Optional<Long> end = endRevision(chain);
+        if (end.isEmpty()) {
+            return Optional.of(Doubt.NO_SNAPSHOT);
+        }
+        if (end.get() != revision) {
+            return notCompared(chain, "it ends at revision " + end.get() + ", not " + revision);
+        }
+        try (PastState state = Catalog.of(files, new Moments(Clock.systemUTC()), chain.number())
+                .fetch(new Moment.AtRevision(revision), tempDir)) {
+            KeyDigest stored = new KeyDigest();
+            state.forEachKey(stored::add);
+            if (!stored.matches(keys)) {
+                return Optional.of(Doubt.OTHER_KEYS);
+            }
+            return continues(state.users()) ? Optional.empty() : Optional.of(Doubt.OTHER_USERS);
+        } catch (IOException | UncheckedIOException | CommandFailure failed) {
+            return notCompared(chain, FileErrors.message(failed));
+        }
+    }
+
+    /** The chain's highest revision, which a snapshot can have before any segment; empty if no snapshot restores the end. */
+    static Optional<Long> endRevision(Chain chain) throws IOException {
+        return chain.spans().stream().map(Span::end)
+                .filter(end -> end.getNumber() == chain.lastNumber())
+                .map(BackupHeader::getRevision).max(Comparator.naturalOrder());
+    }
+
+    /* The cluster keeps no history of users. Newer users replace the chain's in the next round. */
+    private boolean continues(Users stored) {
+        if (users.getRevision() != stored.getRevision()) {
+            return users.getRevision() > stored.getRevision();
+        }
+        // "auth enable" keeps the revision, but "auth disable" raises it.
+        return (users.getEnabled() || !stored.getEnabled())
+                && Set.copyOf(users.getUsersList()).equals(Set.copyOf(stored.getUsersList()))
+                && Set.copyOf(users.getRolesList()).equals(Set.copyOf(stored.getRolesList()));
+    }
+
+    /* A chain that can never be read must not stop the backup, so this is a doubt and no failure. */
+    private Optional<Doubt> notCompared(Chain chain, String cause) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw Calls.interrupted();
+        }
+        files.progress().say(
+                "warning: cannot compare chain " + chain.number() + " with the cluster: " + cause);
+        return Optional.of(Doubt.NOT_COMPARED);
+    }
+}
