@@ -11,13 +11,17 @@ import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.output.TerminalText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The chains of a destination. It finds the one that has a moment, or refuses with the choices. */
 public final class Catalog {
     private static final int PROBLEMS_SHOWN_MAX = 5;
+    /** The time between the segments of an idle cluster, with a margin. */
+    private static final Duration IDLE_PAUSE_MAX = Duration.ofMinutes(3);
 
     private final ChainFiles files;
     private final Moments moments;
@@ -36,22 +40,31 @@ public final class Catalog {
      * @throws CommandFailure if there is no such chain, or none at all
      */
     public static Catalog of(ChainFiles files, Moments moments, long only) throws IOException {
+        if (only > 0) {
+            Chain named = files.chain(only, 0);
+            if (!named.files().isEmpty()) {
+                return new Catalog(files, moments, List.of(named));
+            }
+        }
         List<Chain> all = files.chains();
         if (all.isEmpty()) {
             throw CommandFailure.error(files.destination()
                     + " has no backup: it lacks folders such as " + FileName.folder(1));
         }
-        List<Chain> chosen = all.stream().filter(chain -> only == 0 || chain.number() == only)
-                .toList();
-        if (chosen.isEmpty()) {
+        if (only != 0) {
             throw CommandFailure.error(files.destination() + " has no chain " + only + ", only "
                     + all.stream().map(Chain::number).toList());
         }
-        return new Catalog(files, moments, chosen);
+        return new Catalog(files, moments, all);
     }
 
     /** The coverage of each chain, the oldest first, without the files that have turned out to be damaged. */
     public List<Coverage> coverages() throws IOException {
+        return coverages(chains);
+    }
+
+    private static List<Coverage> coverages(List<Chain> chains) throws IOException {
+        Chain.loadEnds(chains);
         List<Coverage> coverages = new ArrayList<>();
         for (Chain chain : chains) {
             coverages.add(Coverage.of(chain));
@@ -66,13 +79,17 @@ public final class Catalog {
      */
     public PastState fetch(Moment moment, Path tempDir) throws IOException {
         Chain chain = chainOf(moment);
-        while (true) {
-            Optional<Span> span = Coverage.of(chain).spanOf(moment);
+        for (boolean isRetry = false;; isRetry = true) {
+            Optional<Span> span = Coverage.findSpan(chain, moment);
             if (span.isEmpty()) {
                 throw notCovered(moment);
             }
             try {
-                return PastState.fetch(files,
+                if (isRetry) {
+                    // If all snapshots are archived, each try would first download its segments in vain.
+                    files.requireReadable(FileName.of(span.get().start(), FileName.Kind.SNAPSHOT));
+                }
+                return PastState.fetch(files, chain,
                         new Replay(chain.manifest(span.get().start().getNumber()), span.get(),
                                 moment, moments),
                         tempDir);
@@ -85,26 +102,43 @@ public final class Catalog {
 
     /** The chain that {@link #fetch} would read. It refuses the same moments. */
     public Chain chainOf(Moment moment) throws IOException {
-        List<Coverage> all = coverages();
-        List<Coverage> found = all.stream().filter(one -> one.claims(moment, all.getLast()))
-                .toList();
-        if (found.isEmpty()) {
-            found = all.stream().filter(one -> one.spanOf(moment).isPresent()).toList();
+        if (chains.size() == 1) {
+            if (Coverage.findSpan(chains.getFirst(), moment).isEmpty()) {
+                throw notCovered(moment);
+            }
+            return chains.getFirst();
         }
+        ChainChoice choice = ChainChoice.among(chains);
+        List<Chain> found = choice.candidates(moment);
         if (found.isEmpty()) {
             throw notCovered(moment);
         }
         if (found.size() > 1) {
             throw CommandFailure.error(
                     moments.text(moment) + " is ambiguous. Choose a chain with --chain:",
-                    choices(found));
+                    Stream.concat(choices(coverages(found)).stream(), choice.doubts().stream())
+                            .toList());
         }
-        return found.getFirst().chain();
+        files.progress().ifNews(List.of(choice.doubts()),
+                choice.doubts().stream().map(doubt -> "warning: " + doubt).toList());
+        return found.getFirst();
     }
 
     private CommandFailure notCovered(Moment moment) throws IOException {
+        List<Coverage> all = coverages();
         return CommandFailure.error("the backup does not cover " + moments.text(moment)
-                + ". Choose with --at and --chain:", choices(coverages()));
+                + (moment instanceof Moment.AtTime time
+                        && all.stream().anyMatch(one -> endsShortlyBefore(one, time))
+                                ? ". The backup of an idle cluster ends up to two minutes early. If it still runs, retry with this time"
+                                        + " in two minutes. For its last recorded state, use --at latest:"
+                                : ". Choose with --at and --chain:"),
+                choices(all));
+    }
+
+    private static boolean endsShortlyBefore(Coverage coverage, Moment.AtTime time) {
+        return coverage.spanOf(new Moment.Latest())
+                .map(span -> time.millis() - span.end().getTimeMillis())
+                .filter(millis -> millis > 0 && millis <= IDLE_PAUSE_MAX.toMillis()).isPresent();
     }
 
     private List<String> choices(List<Coverage> coverages) {

@@ -3,10 +3,12 @@ package io.jangada.remote.internal.restore;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.DamagedFileException;
+import io.jangada.remote.internal.chain.FileName;
+import io.jangada.remote.internal.chain.FileName.Kind;
 import io.jangada.remote.internal.chain.Span;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -18,12 +20,26 @@ import java.util.function.ToLongFunction;
  */
 public record Coverage(Chain chain, List<BackupHeader> headers, List<Span> spans) {
     static Coverage of(Chain chain) throws IOException {
+        return of(chain, chain.spans());
+    }
+
+    private static Coverage of(Chain chain, List<Span> spans) throws IOException {
         List<BackupHeader> headers = new ArrayList<>();
         chain.first().ifPresent(first -> headers.add(first.header()));
         chain.last().ifPresent(last -> headers.add(last.header()));
-        List<Span> spans = chain.spans();
         spans.forEach(span -> headers.add(span.start()));
         return new Coverage(chain, List.copyOf(headers), spans);
+    }
+
+    /** Leaves out all snapshots but the newest, and so reads only the chain's ends. */
+    static Coverage ofEnds(Chain chain) throws IOException {
+        return of(chain, chain.newestSpan().stream().toList());
+    }
+
+    /** Like {@link #spanOf}, but reads older files only if the newest snapshot does not serve. */
+    static Optional<Span> findSpan(Chain chain, Moment moment) throws IOException {
+        Optional<Span> newest = chain.newestSpan().filter(span -> covers(chain, span, moment));
+        return newest.isPresent() ? newest : of(chain).spanOf(moment);
     }
 
     /** The cluster's ID; 0 if no file is intact. */
@@ -36,30 +52,33 @@ public record Coverage(Chain chain, List<BackupHeader> headers, List<Span> spans
         return headers.isEmpty() ? "unknown" : headers.getFirst().getReason();
     }
 
-    /** Whether the chain was recording at {@code moment}. A restored or emptied source makes it doubtful which chain is the latest. */
-    boolean claims(Moment moment, Coverage newest) {
+    /** Whether the chain may have been recording at {@code moment}. */
+    boolean claims(Moment moment) {
         return switch (moment) {
             case Moment.AtRevision(long revision) ->
-                isWithin(revision, headers, BackupHeader::getRevision);
-            case Moment.AtTime time ->
-                isWithin(time.millis(), headers, BackupHeader::getTimeMillis);
-            case Moment.Latest ignored ->
-                equals(newest) || !headers.stream().allMatch(newest::supersedes);
+                mayInclude(revision, BackupHeader::getRevision);
+            case Moment.AtTime time -> mayInclude(time.millis(), BackupHeader::getTimeMillis);
+            case Moment.Latest ignored -> true;
         };
     }
 
-    /* The chains of two commands can overlap. A common run of a member proves that they have one history. */
-    private boolean supersedes(BackupHeader older) {
-        var revisions = headers.stream().mapToLong(BackupHeader::getRevision).summaryStatistics();
-        boolean isSameHistory = headers.stream()
-                .anyMatch(own -> !Collections.disjoint(own.getRunsList(), older.getRunsList()));
-        return older.getCluster() == cluster()
-                && older.getRevision() <= (isSameHistory ? revisions.getMax() : revisions.getMin());
+    /* An unreadable segment at either end can hold any value beyond the known ones. */
+    private boolean mayInclude(long value, ToLongFunction<BackupHeader> field) {
+        var known = headers.stream().mapToLong(field).summaryStatistics();
+        var numbers = chain.files().keySet().stream().mapToLong(FileName::number)
+                .summaryStatistics();
+        return (known.getMin() <= value || isUnreadable(numbers.getMin()))
+                && (value <= known.getMax() || isUnreadable(numbers.getMax()));
+    }
+
+    private boolean isUnreadable(long segment) {
+        return chain.damageOf(new FileName(chain.number(), segment, Kind.SEGMENT))
+                .filter(DamagedFileException::isUnreadable).isPresent();
     }
 
     /** The span that restores {@code moment} with the fewest segments, or else from the history in a later snapshot. */
     Optional<Span> spanOf(Moment moment) {
-        return spans.reversed().stream().filter(span -> covers(span, moment)).findFirst()
+        return spans.reversed().stream().filter(span -> covers(chain, span, moment)).findFirst()
                 .or(() -> spans.stream()
                         .filter(span -> moment instanceof Moment.AtRevision(long revision)
                                 && span.historyRevision() <= revision
@@ -67,7 +86,7 @@ public record Coverage(Chain chain, List<BackupHeader> headers, List<Span> spans
                         .findFirst());
     }
 
-    private boolean covers(Span span, Moment moment) {
+    private static boolean covers(Chain chain, Span span, Moment moment) {
         List<BackupHeader> ends = List.of(span.start(), span.end());
         return switch (moment) {
             case Moment.AtRevision(long revision) ->

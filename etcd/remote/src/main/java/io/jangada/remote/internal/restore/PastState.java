@@ -6,9 +6,11 @@ import io.jangada.api.internal.BackupRevision;
 import io.jangada.api.internal.Users;
 import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
+import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.chain.SegmentReader;
 import io.jangada.remote.internal.reader.Changes;
 import io.jangada.remote.internal.reader.Progress;
 import io.jangada.remote.internal.reader.TempFiles;
@@ -23,7 +25,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -48,10 +49,11 @@ public final class PastState implements AutoCloseable {
         snapshot = TempFiles.nameless(tempDir);
     }
 
-    static PastState fetch(ChainFiles files, Replay replay, Path tempDir) throws IOException {
+    static PastState fetch(ChainFiles files, Chain chain, Replay replay, Path tempDir)
+            throws IOException {
         PastState state = new PastState(replay, tempDir, files.progress());
         try {
-            state.fetchSegments(files);
+            state.fetchSegments(chain);
             files.unpackSnapshot(replay.manifest(), Channels.newOutputStream(state.snapshot));
             return state;
         } catch (IOException | RuntimeException failed) {
@@ -60,17 +62,19 @@ public final class PastState implements AutoCloseable {
         }
     }
 
-    private void fetchSegments(ChainFiles files) throws IOException {
+    private void fetchSegments(Chain chain) throws IOException {
         var out = new DataOutputStream(Channels.newOutputStream(segments));
         LongConsumer meter = progress.meter("reading the segments");
-        for (Optional<FileName> next = replay.next(); next.isPresent(); next = replay.next()) {
-            Segment segment = files.segment(next.get());
-            replay.add(segment);
-            out.writeInt(segment.packed().size());
-            segment.packed().writeTo(out);
-            segmentNames.add(next.get());
-            segmentBytes += segment.content().getSerializedSize();
-            meter.accept(segment.packed().size());
+        try (SegmentReader reader = chain.read(replay.segmentNumbers())) {
+            while (!replay.isDone() && reader.hasNext()) {
+                Segment segment = reader.next();
+                replay.add(segment);
+                out.writeInt(segment.packed().size());
+                segment.packed().writeTo(out);
+                segmentNames.add(FileName.of(segment.header(), FileName.Kind.SEGMENT));
+                segmentBytes += segment.content().getSerializedSize();
+                meter.accept(segment.packed().size());
+            }
         }
     }
 

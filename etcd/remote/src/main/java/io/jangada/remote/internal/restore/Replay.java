@@ -7,7 +7,6 @@ import io.jangada.api.internal.BackupObservation;
 import io.jangada.api.internal.BackupRevision;
 import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.chain.DamagedFileException;
-import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.chain.Span;
 import io.jangada.remote.internal.output.CommandFailure;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /** Follows the segments after a snapshot up to a moment. It finds the revision, and the compaction, leases and users that belong to it. */
 final class Replay {
@@ -38,7 +38,6 @@ final class Replay {
     private long compactRevision;
     private boolean hasObservedAfterSnapshot;
     private boolean isDone;
-    private long number;
     private ByteString previous;
 
     Replay(BackupManifest manifest, Span span, Moment moment, Moments moments) {
@@ -48,7 +47,6 @@ final class Replay {
         this.moments = moments;
         leases = new HashMap<>(manifest.getLeasesMap());
         compactRevision = manifest.getCompactRevision();
-        number = span.start().getNumber();
         previous = span.start().getPrevious();
         revision = span.start().getRevision();
         timeMillis = span.start().getTimeMillis();
@@ -63,18 +61,20 @@ final class Replay {
         return manifest;
     }
 
-    /** The segment that the replay needs next; empty at the end. */
-    Optional<FileName> next() {
-        return isDone || number == span.end().getNumber()
-                ? Optional.empty()
-                : Optional.of(
-                        new FileName(span.start().getChain(), number + 1, FileName.Kind.SEGMENT));
+    /** The segments to {@link #add}, until the replay {@link #isDone}. */
+    List<Long> segmentNumbers() {
+        return LongStream.rangeClosed(span.start().getNumber() + 1, span.end().getNumber()).boxed()
+                .toList();
+    }
+
+    /** Whether all further segments lie after the moment. */
+    boolean isDone() {
+        return isDone;
     }
 
     void add(Segment segment) throws DamagedFileException {
         segment.requireAfter(previous);
         previous = segment.sha256();
-        number++;
         unlisted.putAll(segment.content().getKeyTtlsMap());
         for (BackupRevision next : segment.content().getRevisionsList()) {
             if (next.getNumber() > revision && !advanceTo(next.getNumber(), next.getTimeMillis())) {

@@ -95,7 +95,7 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
     private void tryToRestore(Chain chain, Span span) throws IOException {
         Replay replay = new Replay(chain.manifest(span.start().getNumber()), span,
                 new Moment.Latest(), moments);
-        try (PastState state = PastState.fetch(files, replay, tempDir);
+        try (PastState state = PastState.fetch(files, chain, replay, tempDir);
                 FileChannel trial = TempFiles.nameless(tempDir)) {
             state.writeSnapshot(trial);
         }

@@ -1,0 +1,136 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.restore;
+
+import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.DamagedFileException;
+import io.jangada.remote.internal.chain.FileName;
+import io.jangada.remote.internal.chain.FileName.Kind;
+import io.jangada.remote.internal.identity.Kinship;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The chains that a moment can mean. A restore proceeds only if there is exactly one.
+ *
+ * <p>A <i>lineage</i> is a sequence of chains in which each continues the one before. A restored cluster begins another lineage. No file
+ * shows whether that cluster is a drill's copy or the new production, so only the user can say which lineage has the latest state.
+ */
+final class ChainChoice {
+    /** In the order of their first chains. */
+    private final List<List<Chain>> lineages = new ArrayList<>();
+    private final List<Chain> archived;
+
+    private ChainChoice(List<Chain> archived) {
+        this.archived = archived;
+    }
+
+    /** Sorts {@code chains}, the oldest first, into lineages. */
+    static ChainChoice among(List<Chain> chains) throws IOException {
+        Chain.loadEnds(chains);
+        ChainChoice choice = new ChainChoice(archivedPast(chains));
+        for (Chain chain : chains.subList(choice.archived.size(), chains.size())) {
+            // A failed first write can leave a chain that never had any content.
+            boolean isEmpty = chain.files().size() == 1 && chain.lastNumber() == 1
+                    && chain.last().isEmpty();
+            if (!isEmpty || chain.equals(chains.getLast())) {
+                choice.add(chain);
+            }
+        }
+        return choice;
+    }
+
+    /* A store archives by age, so a chain with an archived end stopped before the readable ones did. */
+    private static List<Chain> archivedPast(List<Chain> chains) throws IOException {
+        int count = 0;
+        while (count < chains.size() && isArchived(chains.get(count))) {
+            count++;
+        }
+        boolean isContinued = count > 0 && count < chains.size()
+                && new Succession(chains.get(count - 1), chains.get(count)).isClaimed();
+        return isContinued ? chains.subList(0, count) : List.of();
+    }
+
+    private static boolean isArchived(Chain chain) throws IOException {
+        return chain.last().isEmpty()
+                && chain.damageOf(new FileName(chain.number(), chain.lastNumber(), Kind.SEGMENT))
+                        .filter(DamagedFileException::isArchived).isPresent();
+    }
+
+    /* If the chain fits several lineages, it joins the newest, which has the least trust. Only a common run also merges the others. */
+    private void add(Chain chain) throws IOException {
+        List<Chain> joined = new ArrayList<>();
+        for (List<Chain> lineage : List.copyOf(lineages.reversed())) {
+            if ((joined.isEmpty() || Kinship.of(lineage.getLast(), chain) == Kinship.SAME_RUN)
+                    && new Succession(lineage.getLast(), chain).doubt().isEmpty()) {
+                lineages.remove(lineage);
+                joined.addAll(0, lineage);
+            }
+        }
+        joined.add(chain);
+        lineages.add(joined);
+        lineages.sort(Comparator.comparingLong(lineage -> lineage.getFirst().number()));
+    }
+
+    /** Why the chains do not form one readable lineage, in words. */
+    List<String> doubts() throws IOException {
+        List<String> doubts = new ArrayList<>();
+        if (!archived.isEmpty()) {
+            doubts.add("ignoring the chains up to chain " + archived.getLast().number()
+                    + ", because they are archived");
+        }
+        for (int i = 1; i < lineages.size(); i++) {
+            Chain first = lineages.get(i).getFirst();
+            Chain before = lineages.get(i - 1).stream()
+                    .filter(chain -> chain.number() < first.number()).toList().getLast();
+            new Succession(before, first).doubt().ifPresent(doubts::add);
+        }
+        return doubts;
+    }
+
+    /** The chains that {@code moment} can mean, the oldest first. */
+    List<Chain> candidates(Moment moment) throws IOException {
+        List<Chain> found = new ArrayList<>(moment instanceof Moment.Latest
+                ? lineages.stream().map(List::getLast).toList()
+                : having(moment));
+        if (found.size() == 1) {
+            found.addAll(rivalsOf(found.getFirst()));
+        }
+        found.sort(Comparator.comparingLong(Chain::number));
+        return found;
+    }
+
+    /* The chains that were recording at the moment, or else those whose snapshots have it in their history. */
+    private List<Chain> having(Moment moment) throws IOException {
+        List<Chain> all = lineages.stream().flatMap(List::stream).toList();
+        List<Chain> found = new ArrayList<>();
+        for (Chain chain : all) {
+            if (Coverage.ofEnds(chain).claims(moment)) {
+                found.add(chain);
+            }
+        }
+        if (found.isEmpty()) {
+            for (Chain chain : all) {
+                if (Coverage.of(chain).spanOf(moment).isPresent()) {
+                    found.add(chain);
+                }
+            }
+        }
+        return found;
+    }
+
+    /* A lineage that began while an older one was recording is probably a drill. It must not stand in for moments that the older one lacks. */
+    private List<Chain> rivalsOf(Chain chain) throws IOException {
+        List<Chain> own = lineages.stream().filter(lineage -> lineage.contains(chain)).findFirst()
+                .orElseThrow();
+        List<Chain> rivals = new ArrayList<>();
+        for (List<Chain> older : lineages.subList(0, lineages.indexOf(own))) {
+            if (older.getLast().number() > own.getFirst().number()
+                    || new Succession(older.getLast(), own.getFirst()).mayOverlap()) {
+                rivals.add(older.getLast());
+            }
+        }
+        return rivals;
+    }
+}

@@ -1,0 +1,94 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.restore;
+
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.identity.Doubt;
+import io.jangada.remote.internal.identity.Kinship;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Decides whether a newer chain takes the place of an older one, or may be from a copy of its cluster. */
+record Succession(Chain older, Chain newer) {
+    /** Each header of a chain tells where the chain before it stood at the beginning. The fact is part of the reason. */
+    private static final Pattern PREDECESSOR = Pattern
+            .compile("; chain (\\d{1,18}) ends at revision (\\d{1,18})$");
+
+    /** Why the newer chain may not continue the older one, in words; empty if it does. */
+    Optional<String> doubt() throws IOException {
+        if (older.last().isEmpty() || newer.first().isEmpty() || newer.last().isEmpty()) {
+            return because("one of them has no readable segment");
+        }
+        Kinship kinship = Kinship.of(older, newer);
+        if (kinship == Kinship.SAME_RUN) {
+            // Two commands can record one cluster, so these chains may overlap.
+            return end(older).getRevision() <= end(newer).getRevision()
+                    ? Optional.empty()
+                    : because("it ends at a lower revision");
+        }
+        if (kinship == Kinship.OTHER) {
+            return because("its cluster has another ID or other addresses");
+        }
+        if (kinship == Kinship.SAME_ADDRESS || start().getDivergedChain() == older.number()
+                || start().getRevision() < end(older).getRevision()) {
+            return because("its cluster was restored, copied or emptied");
+        }
+        if (mayOverlap()) {
+            return because("both may have been recording at the same time");
+        }
+        return kinship == Kinship.UNKNOWN && skipsRevisions()
+                ? because(
+                        "revisions are missing between them, as after a restore with a revision bump")
+                : Optional.empty();
+    }
+
+    private Optional<String> because(String reason) {
+        return Optional.of("chain " + newer.number() + " may not continue chain " + older.number()
+                + ": " + reason);
+    }
+
+    /** Whether the older chain may have grown after the newer one began. A lost end could hide that. */
+    boolean mayOverlap() throws IOException {
+        if (older.last().isEmpty() || newer.first().isEmpty()
+                || end(older).getNumber() < older.lastNumber()) {
+            return true;
+        }
+        BackupHeader end = end(older);
+        // The clocks of two commands can differ. But a chain inherits the recorded time of its predecessor.
+        Matcher seen = PREDECESSOR.matcher(start().getReason());
+        boolean hasGrown = seen.find() && Long.parseLong(seen.group(1)) == older.number()
+                && (end.getRevision() > Long.parseLong(seen.group(2))
+                        || end.getRecordedMillis() > start().getRecordedMillis());
+        return hasGrown || end.getTimeMillis() > start().getTimeMillis();
+    }
+
+    private boolean skipsRevisions() throws IOException {
+        long reached = end(older).getRevision();
+        return start().getRevision() > reached
+                && newer.spans().stream().allMatch(span -> span.historyRevision() > reached);
+    }
+
+    /** Whether the newer chain's own files say that it followed the older one, and show no sign of another source. */
+    boolean isClaimed() throws IOException {
+        if (newer.first().isEmpty()) {
+            return false;
+        }
+        Matcher seen = PREDECESSOR.matcher(start().getReason());
+        return seen.find() && Long.parseLong(seen.group(1)) == older.number()
+                && Long.parseLong(seen.group(2)) <= start().getRevision()
+                && start().getDivergedChain() == 0
+                && Stream.of(Doubt.OTHER_MEMBERS, Doubt.OTHER_ENDPOINTS).map(Doubt::text)
+                        .noneMatch(start().getReason()::contains);
+    }
+
+    private BackupHeader start() throws IOException {
+        return newer.first().orElseThrow().header();
+    }
+
+    private static BackupHeader end(Chain chain) throws IOException {
+        return chain.last().orElseThrow().header();
+    }
+}
