@@ -78,8 +78,7 @@ class HistoryProofIT extends BackupScenario {
     @Test
     void forcedClusterIsRefused() throws IOException {
         backUp();
-        member.stop();
-        member.start("--force-new-cluster");
+        member.forceNewCluster();
         assertThat(doubt(member.side())).contains(Doubt.OTHER_ORIGIN);
     }
 

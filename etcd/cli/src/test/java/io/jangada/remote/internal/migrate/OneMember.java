@@ -38,6 +38,7 @@ import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
+import io.jangada.server.internal.lifecycle.restore.ForcedCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -141,6 +142,13 @@ public final class OneMember implements AutoCloseable {
     private static ServerConfig config(List<String> flags) {
         return assertDoesNotThrow(
                 () -> ServerFlags.config(FlagValues.of(FlagArguments.parse(flags), Map.of())));
+    }
+
+    /** Restarts Jangada in this JVM as {@code --force-new-cluster} does. */
+    public void forceNewCluster() throws IOException {
+        stop();
+        assertDoesNotThrow(() -> ForcedCluster.begin(config(flags())));
+        start();
     }
 
     boolean isUp() {
