@@ -10,8 +10,6 @@ import io.jangada.remote.internal.restore.Moments;
 import io.jangada.remote.internal.restore.Verification;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.ZoneId;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,7 +25,7 @@ final class BackupArguments {
     @Mixin
     private DestinationOptions options = new DestinationOptions();
 
-    private final Moments moments = new Moments(Clock.system(ZoneId.systemDefault()));
+    private final Moments moments = Moments.local();
     private final Progress progress = new Progress(StandardError::say);
 
     Destination open() throws IOException {

@@ -14,20 +14,44 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and prints times as people type them, in the zone of {@code clock}. Immutable. */
-public record Moments(Clock clock) {
+/** Reads and prints times as people type them, in the {@code localZone}. Immutable. */
+public record Moments(Clock clock, LocalZone localZone) {
     private static final DateTimeFormatter EXACT = DateTimeFormatter
             .ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
     private static final Pattern TIME = Pattern.compile(
-            "(?:(\\d{4}-\\d\\d-\\d\\d|today|yesterday)[t ] *)?(\\d\\d?:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?) *(z|utc|[-+]\\d\\d(?::?\\d\\d)?)?");
-    private static final Pattern DAYS = Pattern.compile("(\\d{1,4})d(.*)");
+            "(?:(\\d{4}-\\d\\d-\\d\\d|today|yesterday)[t ] *)?(\\d\\d?:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?) *(z|utc|[-+]\\d\\d(?::?\\d\\d)?)?");
+    /** The output of {@code date} in the C and English locales, and of {@code date -R}: the day, the time, the zone, and perhaps the year. */
+    private static final Pattern DATE_OUTPUT = Pattern.compile(
+            "([a-z]{3},? \\w+ \\w+(?: \\d{4})? \\d\\d?:\\d\\d:\\d\\d(?: [ap]m)?) ([a-z]{3,6}|[-+]\\d\\d(?:\\d\\d)?)((?: \\d{4})?)");
+    private static final DateTimeFormatter DATE_WITHOUT_ZONE = new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .appendPattern("EEE[,] [MMM d][d MMM][ uuuu] [h:mm:ss a][H:mm:ss][ uuuu]")
+            .toFormatter(Locale.US)
+            .withResolverStyle(ResolverStyle.STRICT);
+    private static final Pattern WEEKS_AND_DAYS = Pattern
+            .compile("(?=\\d{1,4}[wd])(?:(\\d{1,4})w)?(?:(\\d{1,4})d)?(.*)");
+
+    /** Uses the zone of {@code clock}. */
+    public Moments(Clock clock) {
+        this(clock, LocalZone.of("", clock.getZone()));
+    }
+
+    /** Uses the system's clock, and the same zone as {@code date}. */
+    public static Moments local() {
+        LocalZone zone = LocalZone.of(System.getenv().getOrDefault("TZ", ""),
+                ZoneId.systemDefault());
+        return new Moments(Clock.system(zone.id()), zone);
+    }
 
     /**
      * The moment that {@code typed} names.
@@ -47,7 +71,11 @@ public record Moments(Clock clock) {
                     + text + " 23:59:59\"");
         }
         Matcher time = TIME.matcher(text);
+        Matcher date = DATE_OUTPUT.matcher(text.replaceAll("\\h+", " "));
         try {
+            if (date.matches()) {
+                return dateOutput(typed, date);
+            }
             if (time.matches()) {
                 return time(typed, time);
             }
@@ -58,13 +86,29 @@ public record Moments(Clock clock) {
         return duration(typed.strip().replaceAll("^-| +ago$", "")).filter(Duration::isPositive)
                 .map(ago -> new Moment.AtTime(clock.millis() - ago.toMillis(), true))
                 .orElseThrow(() -> refusal(typed,
-                        "is neither a revision nor a time. Examples: 4711, 10m, 2d, 14:05,"
+                        "is neither a revision nor a time. Examples: 4711, 10m, 2d, 1w, 14:05,"
                                 + " \"2026-03-01 14:05:30\", 2026-03-01T13:05:30Z, latest"));
     }
 
+    private Moment dateOutput(String typed, Matcher parts) {
+        LocalDateTime local = LocalDateTime.parse(parts.group(1) + parts.group(3),
+                DATE_WITHOUT_ZONE);
+        String zone = parts.group(2);
+        ZoneOffset offset = zone.matches("[-+].*")
+                ? ZoneOffset.of(zone)
+                : localZone.offsetOf(zone, local).orElseThrow(() -> refusal(typed,
+                        "has an ambiguous time zone. Replace " + zone.toUpperCase(Locale.ROOT)
+                                + " with its offset, such as -0500"));
+        return new Moment.AtTime(local.toInstant(offset).toEpochMilli(), false);
+    }
+
     private Moment time(String typed, Matcher parts) {
+        if (parts.group(3) == null && !localZone.isExact()) {
+            throw refusal(typed, "is a local time, but this command cannot read the rules in TZ."
+                    + " Add an offset such as -05:00, or set TZ to a name such as Europe/Berlin");
+        }
         ZoneId zone = parts.group(3) == null
-                ? clock.getZone()
+                ? localZone.id()
                 : ZoneId.of(parts.group(3).toUpperCase(Locale.ROOT));
         String day = Objects.requireNonNullElse(parts.group(1), "today");
         LocalDate date = switch (day) {
@@ -73,7 +117,8 @@ public record Moments(Clock clock) {
             default -> LocalDate.parse(day);
         };
         LocalDateTime local = date
-                .atTime(LocalTime.parse(parts.group(2).replaceFirst("^\\d:", "0$0")));
+                .atTime(LocalTime
+                        .parse(parts.group(2).replace(',', '.').replaceFirst("^\\d:", "0$0")));
         var change = zone.getRules().getTransition(local);
         if (change != null) {
             throw refusal(typed,
@@ -85,19 +130,23 @@ public record Moments(Clock clock) {
         return new Moment.AtTime(local.atZone(zone).toInstant().toEpochMilli(), false);
     }
 
-    /** A duration as in Go's flags, also with days, and with the units as words. Empty if {@code text} is none. */
+    /** A duration as in Go's flags, also with weeks and days, and with the units as words. Empty if {@code text} is none. */
     public static Optional<Duration> duration(String text) {
-        String brief = text.replaceAll(" *(?:(d)ay|(h)our|(m)in(?:ute)?|(s)ec(?:ond)?)s? *",
-                "$1$2$3$4");
-        Matcher days = DAYS.matcher(brief);
+        String brief = text.replaceAll(" *(?:(w)eek|(d)ay|(h)our|(m)in(?:ute)?|(s)ec(?:ond)?)s? *",
+                "$1$2$3$4$5");
+        Matcher days = WEEKS_AND_DAYS.matcher(brief);
         try {
             return Optional.of(GoDuration.parse("it",
                     days.matches()
-                            ? 24 * Long.parseLong(days.group(1)) + "h" + days.group(2)
+                            ? 24 * (7 * count(days, 1) + count(days, 2)) + "h" + days.group(3)
                             : brief));
         } catch (ConfigException ignored) {
             return Optional.empty();
         }
+    }
+
+    private static long count(Matcher parts, int group) {
+        return Long.parseLong(Objects.requireNonNullElse(parts.group(group), "0"));
     }
 
     private static CommandFailure refusal(String typed, String problem) {
@@ -106,7 +155,7 @@ public record Moments(Clock clock) {
 
     /** A time in RFC 3339, which {@link #parse} reads back exactly. */
     public String text(long millis) {
-        return EXACT.format(Instant.ofEpochMilli(millis).atZone(clock.getZone()));
+        return EXACT.format(Instant.ofEpochMilli(millis).atZone(localZone.id()));
     }
 
     /** The moment in words. */
