@@ -9,8 +9,12 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.WatchGrpc;
+import io.jangada.api.etcd.WatchRequest;
+import io.jangada.api.etcd.WatchResponse;
 import io.jangada.api.internal.StandbyGrpc;
 import io.jangada.harness.Polling;
 import io.jangada.remote.internal.client.EtcdClient;
@@ -21,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Forwards unary calls to a member. A test acts between the member's response and its delivery, and may throw to lose the response. */
+/** Forwards unary calls and watches to a member. A test acts between the member's response and its delivery, and may throw to lose the response. */
 final class MeddlingProxy implements AutoCloseable {
     private final EtcdClient member;
     private final Consumer<Object> afterRequest;
@@ -38,6 +42,12 @@ final class MeddlingProxy implements AutoCloseable {
             service.getMethods().forEach(method -> forward(definition, method));
             builder.addService(definition.build());
         }
+        builder.addService(new WatchGrpc.WatchImplBase() {
+            @Override
+            public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
+                return WatchGrpc.newStub(member.channel()).watch(out);
+            }
+        });
         server = builder.permitKeepAliveTime(1, TimeUnit.SECONDS).build().start();
     }
 

@@ -14,6 +14,7 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.MemberUrls;
 import io.jangada.harness.Polling;
+import io.jangada.remote.internal.undo.Undo;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -115,6 +117,76 @@ class UndoCommandTest {
         assertThat(scene.lines).contains("put back 4 keys; left out 1 key whose lease has ended");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"jangada", "etcd"})
+    void skipsKeysThatWereWrittenAgainAfterTheirDeletion(String product) throws Exception {
+        UndoScene scene = start(product);
+        scene.fill(4, "old");
+        long at = scene.revision();
+        scene.put("/a/0", "newer");
+        scene.put("/a/new", "newer");
+        scene.deleteAll();
+        scene.putAndDelete("/a/1");
+
+        assertThatThrownBy(() -> scene.undoWhile(at, Undo.Changed.KEEP, folder, () -> {
+            scene.putAndDelete("/a/2");
+            scene.put("/b", "outside");
+            return true;
+        })).hasMessageContaining("skipped 2 keys");
+        assertThat(scene.lines).filteredOn(line -> line.contains("\"/a/")).containsExactly(
+                "  put back, without its later changes: \"/a/0\"",
+                "  skip, written again after its deletion: \"/a/1\"",
+                "  put back: \"/a/2\"", "  put back: \"/a/3\"",
+                "  leave out, created later and deleted: \"/a/new\"",
+                "  skip, written again after its deletion: \"/a/2\"");
+        assertThat(scene.keys()).containsExactly("/a/0=old", "/a/3=old");
+
+        scene.delete("/a/3");
+        assertThat(scene.undo(1, "--at=" + at, "--yes")).contains("nothing to write",
+                "skipped 3 keys");
+        for (String flag : List.of("--ignore-history", "--overwrite")) {
+            scene.deleteAll();
+            scene.undo(0, "--at=" + at, "--yes", flag);
+            assertThat(scene.keys()).containsExactly("/a/0=old", "/a/1=old", "/a/2=old",
+                    "/a/3=old");
+        }
+    }
+
+    @Test
+    void retryAfterALostResponseDoesNotReviveAFinishedJob() throws Exception {
+        UndoScene scene = start("jangada");
+        scene.fill(1, "job");
+        long at = scene.deleteAll();
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        UndoScene lossy = behindProxy(scene, request -> {
+            if (request instanceof TxnRequest txn && txn.getCompareCount() > 0
+                    && isFirst.getAndSet(false)) {
+                scene.deleteAll();
+                throw Status.UNAVAILABLE.asRuntimeException();
+            }
+        });
+
+        assertThat(lossy.undo(1, "--at=" + at, "--yes")).contains("skipped 1 key");
+        assertThat(scene.keys()).isEmpty();
+    }
+
+    @Test
+    void namesAKeyThatCameAndWentAfterTheLastCheck() throws Exception {
+        UndoScene scene = start("jangada");
+        scene.fill(1, "old");
+        AtomicBoolean isArmed = new AtomicBoolean();
+        UndoScene racing = behindProxy(scene, request -> {
+            if (request instanceof RangeRequest && isArmed.getAndSet(false)) {
+                scene.putAndDelete("/a/0");
+            }
+        });
+
+        assertThatThrownBy(() -> racing.undoWhile(scene.deleteAll(), Undo.Changed.KEEP, folder,
+                () -> isArmed.compareAndSet(false, true))).hasMessageContaining("revived 1 key");
+        assertThat(racing.lines)
+                .contains("  put back, but a client had just written and deleted it: \"/a/0\"");
+    }
+
     @Test
     void refusesWithTheChoicesAndWritesNothing() throws Exception {
         UndoScene scene = start("jangada");
@@ -189,6 +261,9 @@ class UndoCommandTest {
 
         assertThat(scene.undo(0, "--user=u:p")).contains("--at " + at);
         assertThat(scene.undo(0, "--user=u:p", "--at=" + at, "--yes")).contains("put back 2 keys");
+        assertThat(Program.here("del", "/a/0", "--user=u:p", "--command-timeout=60s",
+                "--endpoints=" + endpoint(scene)).exitCode()).isZero();
+        assertThat(scene.undo(1, "--user=u:p", "--at=" + at, "--yes")).contains("skipped 1 key");
         assertThat(scene.undo(2, "--user=u:typo")).contains("authentication failed")
                 .doesNotContain("--dest-user");
     }
@@ -200,7 +275,7 @@ class UndoCommandTest {
         List<String> before = scene.keys();
         long at = scene.deleteAll();
         Queue<Status> faults = new ConcurrentLinkedQueue<>(List.of(Status.UNAVAILABLE,
-                Status.DEADLINE_EXCEEDED, Status.OK, Status.PERMISSION_DENIED));
+                Status.DEADLINE_EXCEEDED, Status.PERMISSION_DENIED));
         UndoScene lossy = behindProxy(scene, request -> {
             if (request instanceof TxnRequest txn && txn.getCompareCount() > 0) {
                 Status fault = faults.remove();
@@ -210,9 +285,9 @@ class UndoCommandTest {
             }
         });
 
-        assertThat(lossy.undo(1, "--at=" + at, "--yes")).contains("At least 2 of 8 keys")
-                .doesNotContain("changed later");
-        assertThat(scene.undo(0, "--at=" + at, "--yes")).contains("put back 4 keys");
+        assertThat(lossy.undo(1, "--at=" + at, "--yes")).contains("At least 4 of 8 keys")
+                .doesNotContain("changed later", "skip");
+        assertThat(scene.undo(0, "--at=" + at, "--yes")).contains("put back 2 keys");
         assertThat(scene.keys()).isEqualTo(before);
         assertThat(scene.revision()).isEqualTo(at + 1 + 4);
     }

@@ -15,6 +15,8 @@ class UndoFlagsTest {
     @ParameterizedTest
     @CsvSource({
         "--yes,            need --at",
+        "--ignore-history, need --at",
+        "--kubernetes-namespace=a/b, 1 to 63 lowercase letters",
         "--chain=1,        --chain needs --backup",
         "--at=0,           neither a revision nor a time",
         "--at=5 --limit=1, no effect with --at",
@@ -29,7 +31,7 @@ class UndoFlagsTest {
 
     @ParameterizedTest
     @CsvSource({"--yes, ETCD_YES, false", "--overwrite, JANGADA_OVERWRITE, false",
-        "--prefix, ETCD_PREFIX, false",
+        "--prefix, ETCD_PREFIX, false", "--ignore-history, JANGADA_IGNORE_HISTORY, false",
         "--chain, JANGADA_CHAIN, false", "--temp-dir, JANGADA_TEMP_DIR, true",
         "--endpoints, ETCDCTL_ENDPOINTS, true"})
     void noVariableConfirmsOrWidensAnUndo(String flag, String variable, boolean isRead) {

@@ -45,7 +45,7 @@ class UndoFromBackupTest {
                     .toList();
             scene.put("/a0", "outside");
             scene.fill(2, "old");
-            Instant before = deleteDuringBackup(scene, dest, folder);
+            Instant before = duringBackup(scene, dest, folder, scene::deleteAll);
             assertThat(scene.undo(0, backup)).containsOnlyOnce("revision 5 deleted")
                     .contains("2 keys at 20", "--at 4\n");
             scene.compact();
@@ -73,18 +73,48 @@ class UndoFromBackupTest {
         }
     }
 
+    @Test
+    void findsLaterWritesInSnapshotSegmentsAndClusterButRefusesAGap(@TempDir Path folder)
+            throws Exception {
+        Path dest = Files.createDirectory(folder.resolve("backup"));
+        String backup = "--backup=" + dest;
+        try (ServerHere server = new ServerHere(folder.resolve("own"));
+                UndoScene scene = new UndoScene(server.endpoint())) {
+            scene.fill(4, "old");
+            String at = "--at=" + scene.deleteAll();
+            scene.putAndDelete("/a/0");
+            duringBackup(scene, dest, folder, () -> scene.putAndDelete("/a/1"));
+            scene.compact();
+            scene.putAndDelete("/a/2");
+
+            assertThat(scene.undo(1, backup, at, "--yes")).contains("skipped 3 keys");
+            assertThat(scene.keys()).containsExactly("/a/3=old");
+
+            scene.deleteAll();
+            scene.compact();
+            assertThat(scene.undo(1, backup, at, "--yes")).contains("has compacted revision 11",
+                    "--ignore-history");
+            assertThat(scene.keys()).isEmpty();
+            assertThat(scene.undo(0, backup, at, "--yes", "--overwrite"))
+                    .contains("warning: cannot tell", "put back 4 keys");
+        }
+    }
+
     private static void assertNeedsChain(ServerHere server, String backup, String reason) {
         try (UndoScene scene = new UndoScene(server.endpoint())) {
             assertThat(scene.undo(1, backup, "--at=4", "--yes")).contains(reason, "--chain");
             assertThat(scene.keys()).isEmpty();
-            assertThat(scene.undo(0, backup, "--at=4", "--yes", "--chain=1"))
+            assertThat(scene.undo(1, backup, "--at=4", "--yes", "--chain=1"))
+                    .contains("nothing was written", "--ignore-history");
+            assertThat(scene.keys()).isEmpty();
+            assertThat(scene.undo(0, backup, "--at=4", "--yes", "--chain=1", "--ignore-history"))
                     .contains("warning: chain 1", "put back 2 keys");
             assertThat(scene.keys()).containsExactly("/a/0=old", "/a/1=old");
         }
     }
 
-    /** Returns a time before the deletion. */
-    private static Instant deleteDuringBackup(UndoScene scene, Path dest, Path tempDir)
+    /** Returns a time before the {@code writes}. */
+    private static Instant duringBackup(UndoScene scene, Path dest, Path tempDir, Runnable writes)
             throws Exception {
         try (Destination destination = new DirectoryDestination(dest);
                 EtcdClient client = scene.client.of(scene.client.endpoints());
@@ -97,8 +127,9 @@ class UndoFromBackupTest {
             try {
                 BackupHeader first = awaitEnd(files, end -> true);
                 awaitEnd(files, end -> end.getTimeMillis() > first.getTimeMillis());
-                long at = scene.deleteAll();
-                awaitEnd(files, end -> end.getRevision() > at);
+                writes.run();
+                long last = scene.revision();
+                awaitEnd(files, end -> end.getRevision() >= last);
                 return Instant.ofEpochMilli(first.getTimeMillis());
             } finally {
                 backup.stop();

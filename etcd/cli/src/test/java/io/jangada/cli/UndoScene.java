@@ -63,6 +63,16 @@ final class UndoScene implements AutoCloseable {
                 .getHeader().getRevision() - 1;
     }
 
+    void delete(String key) {
+        client.kv()
+                .deleteRange(DeleteRangeRequest.newBuilder().setKey(ByteText.encode(key)).build());
+    }
+
+    void putAndDelete(String key) {
+        put(key, "brief");
+        delete(key);
+    }
+
     long grant() {
         return client.lease().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3_600).build())
                 .getID();
@@ -107,8 +117,13 @@ final class UndoScene implements AutoCloseable {
 
     /** Runs an undo that overwrites, with {@code atPrompt} between its plan and its writes. */
     void undoWhile(long revision, Path tempDir, BooleanSupplier atPrompt) throws IOException {
+        undoWhile(revision, Undo.Changed.OVERWRITE, tempDir, atPrompt);
+    }
+
+    void undoWhile(long revision, Undo.Changed changed, Path tempDir, BooleanSupplier atPrompt)
+            throws IOException {
         new Undo(client, RANGE, tempDir, new Progress(lines::add), lines::add)
-                .run(new Moment.AtRevision(revision), Undo.Changed.OVERWRITE, atPrompt);
+                .run(new Moment.AtRevision(revision), changed, atPrompt);
     }
 
     @Override

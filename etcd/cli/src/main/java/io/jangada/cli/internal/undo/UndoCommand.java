@@ -15,12 +15,11 @@ import io.jangada.remote.internal.reader.Progress;
 import io.jangada.remote.internal.reader.Range;
 import io.jangada.remote.internal.restore.Moment;
 import io.jangada.remote.internal.restore.Moments;
+import io.jangada.remote.internal.undo.KubernetesNamespace;
 import io.jangada.remote.internal.undo.Undo;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +39,9 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--prefix", description = "All keys with the prefix KEY.")
     private boolean isPrefix;
 
+    @Option(names = "--kubernetes-namespace", paramLabel = "NAME", description = "This namespace and its objects. KEY is the API server's --etcd-prefix, usually /registry.")
+    private @Nullable String namespaceName;
+
     @Option(names = "--at", paramLabel = "TIME|REVISION", description = "A revision before the deletion or, with --backup, a time such as 10m or 14:05.")
     private @Nullable String at;
 
@@ -53,8 +55,11 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean isConfirmed;
 
-    @Option(names = "--overwrite", description = "Also restore keys whose value or lease has changed.")
+    @Option(names = "--overwrite", description = "Also restore keys whose value or lease has changed, or that were written again after their deletion.")
     private boolean overwrites;
+
+    @Option(names = "--ignore-history", description = "Restore each missing key without checking whether it was written again after its deletion.")
+    private boolean ignoresHistory;
 
     @Option(names = "--limit", paramLabel = "N", defaultValue = ""
             + Undo.LISTED_DEFAULT, description = "Maximum deletions to list (default: ${DEFAULT-VALUE}).")
@@ -72,16 +77,24 @@ public final class UndoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkFlags();
-        Moments moments = new Moments(Clock.system(ZoneId.systemDefault()));
+        Moments moments = Moments.local();
         Moment moment = at == null ? null : moments.parse(at);
         KeyRange keys = KeyRange.of(List.of(key),
                 isPrefix ? KeyRange.Extent.PREFIX : KeyRange.Extent.AS_GIVEN);
+        KubernetesNamespace namespace = namespaceName == null
+                ? null
+                : new KubernetesNamespace(key, namespaceName);
         Progress progress = new Progress(StandardError::say);
         Path temp = tempDir.path();
         return client.run((etcd, ignored) -> {
             try (Destination destination = backup == null ? null : destinations.open(backup)) {
-                Undo undo = new Undo(etcd, new Range(keys.key(), keys.end()), temp, progress,
-                        System.out::println);
+                Undo undo = namespace == null
+                        ? new Undo(etcd, new Range(keys.key(), keys.end()), temp, progress,
+                                System.out::println)
+                        : new Undo(etcd, namespace, temp, progress, System.out::println);
+                if (ignoresHistory) {
+                    undo.ignoreHistory();
+                }
                 if (destination != null) {
                     undo.useBackup(new ChainFiles(destination, progress), moments, chain);
                 }
@@ -104,9 +117,9 @@ public final class UndoCommand implements Callable<Integer> {
         if (chain != 0 && backup == null) {
             throw CommandFailure.badArguments("--chain needs --backup");
         }
-        if (at == null && (isConfirmed || overwrites)) {
+        if (at == null && (isConfirmed || overwrites || ignoresHistory)) {
             throw CommandFailure.badArguments(
-                    "--yes and --overwrite need --at. Leave them out to list the recent deletions");
+                    "--yes, --overwrite and --ignore-history need --at. Leave them out to list the recent deletions");
         }
         if (at != null && listedMax != Undo.LISTED_DEFAULT) {
             throw CommandFailure.badArguments(

@@ -6,14 +6,14 @@ import io.jangada.api.mvcc.KeyValue;
 import java.math.BigInteger;
 
 /** The sum of the SHA-256 of keys, each with its value, revisions, version and lease. Their order does not matter. For one thread. */
-final class KeyDigest {
+public final class KeyDigest {
     private BigInteger sum = BigInteger.ZERO;
 
-    void add(KeyValue key) {
+    public void add(KeyValue key) {
         sum = sum.add(new BigInteger(1, Hashing.sha256().hashBytes(key.toByteArray()).asBytes()));
     }
 
-    boolean matches(KeyDigest other) {
+    public boolean matches(KeyDigest other) {
         return sum.equals(other.sum);
     }
 }

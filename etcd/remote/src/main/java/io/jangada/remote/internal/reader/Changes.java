@@ -109,12 +109,22 @@ public final class Changes
 
     /** Watches only the deletions in {@code range} that follow {@code revision}. */
     public static Changes deletions(Side side, Range range, long revision, Path tempDir) {
+        return filtered(side, range, revision, tempDir, WatchCreateRequest.FilterType.NOPUT);
+    }
+
+    /** Watches only the puts in {@code range} that follow {@code revision}. */
+    public static Changes puts(Side side, Range range, long revision, Path tempDir) {
+        return filtered(side, range, revision, tempDir, WatchCreateRequest.FilterType.NODELETE);
+    }
+
+    private static Changes filtered(Side side, Range range, long revision, Path tempDir,
+            WatchCreateRequest.FilterType omitted) {
         Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX,
                 InstantSource.system());
         changes.isFiltered = true;
         changes.start(side.channel(),
                 WatchCreateRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end())
-                        .addFilters(WatchCreateRequest.FilterType.NOPUT)
+                        .addFilters(omitted)
                         .setStartRevision(revision + 1));
         return changes;
     }

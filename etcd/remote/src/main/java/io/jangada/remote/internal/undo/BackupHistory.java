@@ -2,11 +2,15 @@
 package io.jangada.remote.internal.undo;
 
 import io.jangada.api.internal.BackupRevision;
+import io.jangada.api.mvcc.KeyValue;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.chain.SegmentReader;
+import io.jangada.remote.internal.history.HistoryProof;
+import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.restore.Catalog;
@@ -14,18 +18,21 @@ import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.restore.Moment;
 import io.jangada.remote.internal.restore.Moments;
 import io.jangada.remote.internal.restore.PastState;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * The past of a range in a backup.
  *
- * <p>Clusters with the same flags have the same ID, and a restore may change the ID. So only a member that has run since a chain's end
- * proves that the chain is this cluster's past. The user must name any other chain.
+ * <p>Clusters with the same flags have the same ID, and a restore may change the ID. So {@link HistoryProof} decides whether a chain is
+ * this cluster's past. The user must name any other chain.
  */
 final class BackupHistory {
     private final LiveKeys cluster;
@@ -34,10 +41,14 @@ final class BackupHistory {
     private final Catalog catalog;
     private final List<Coverage> coverages;
     private final boolean isNamed;
+    private final Path tempDir;
+    /** A proof can cost as much as a restore. */
+    private final Map<Chain, Optional<Doubt>> doubts = new HashMap<>();
 
     /** Lists the backup. {@code chain} is 0 unless the user has named one. */
-    BackupHistory(LiveKeys cluster, ChainFiles files, Moments moments, long chain)
+    BackupHistory(LiveKeys cluster, ChainFiles files, Moments moments, long chain, Path tempDir)
             throws IOException {
+        this.tempDir = tempDir;
         this.cluster = cluster;
         this.files = files;
         this.moments = moments;
@@ -61,7 +72,7 @@ final class BackupHistory {
     }
 
     /** Adds the keys at {@code moment} to {@code keys}. */
-    Origin read(Moment moment, KeyFile keys, Path tempDir) throws IOException {
+    Origin read(Moment moment, KeyFile keys) throws IOException {
         Chain chain = catalog.chainOf(moment);
         Coverage coverage = coverages.stream().filter(one -> one.chain().number() == chain.number())
                 .findFirst().orElseThrow();
@@ -74,7 +85,7 @@ final class BackupHistory {
         doubt.ifPresent(this::warn);
         try (PastState state = catalog.fetch(moment, tempDir)) {
             state.forEachKey(key -> {
-                if (cluster.range().contains(key.getKey())) {
+                if (cluster.selects(key.getKey())) {
                     keys.add(key);
                 }
             });
@@ -82,8 +93,24 @@ final class BackupHistory {
                     + (state.timeMillis() == 0
                             ? ""
                             : ", as of " + moments.text(state.timeMillis())),
-                    isDeletion(chain, state.revision()));
+                    isDeletion(chain, state.revision()), doubt.orElse(""));
         }
+    }
+
+    /**
+     * Passes on the puts after {@code revision}, up to the first gap, and returns the last revision read. It lists the backup again, and
+     * uses each chain that is proved to be the cluster's past.
+     */
+    long readPuts(long revision, Consumer<KeyValue> puts) throws IOException {
+        BackupPuts reader = new BackupPuts(files, revision, tempDir, puts);
+        for (Coverage coverage : Catalog.of(files, moments, 0).coverages()) {
+            if (coverage.headers().stream()
+                    .anyMatch(header -> header.getRevision() > reader.seenRevision())
+                    && doubt(coverage).isEmpty()) {
+                reader.read(coverage);
+            }
+        }
+        return reader.seenRevision();
     }
 
     private Optional<String> doubt(Coverage coverage) {
@@ -92,12 +119,18 @@ final class BackupHistory {
             return Optional.of(chain + " is of cluster " + GoText.id(coverage.cluster())
                     + ", and this is cluster " + GoText.id(cluster.clusterId()));
         }
-        List<Long> runs = coverage.headers().stream()
-                .flatMap(header -> header.getRunsList().stream()).toList();
-        return cluster.call(side -> side.hasRunSince(runs))
-                ? Optional.empty()
-                : Optional.of(chain
-                        + " may have another history: no member shows this user that it has run since the chain's end");
+        return doubts.computeIfAbsent(coverage.chain(), this::prove)
+                .map(doubt -> chain + " may have another history: " + doubt.text());
+    }
+
+    private Optional<Doubt> prove(Chain chain) {
+        return cluster.call(side -> {
+            try {
+                return new HistoryProof(side, files, tempDir).doubtAsPast(chain);
+            } catch (IOException failed) {
+                throw CommandFailure.error(FileErrors.message(failed));
+            }
+        });
     }
 
     /* A binary search for the first segment that reaches the revision. */
@@ -140,17 +173,23 @@ final class BackupHistory {
     private void search(Coverage coverage, String flags, DeletionList list) throws IOException {
         coverage.chain().problems().forEach(this::warn);
         LongConsumer meter = files.progress().meter("searching chain " + coverage.chain().number());
-        Iterator<Long> numbers = coverage.chain().numbers(FileName.Kind.SEGMENT)
-                .descendingIterator();
-        while (numbers.hasNext() && !list.isFull()) {
-            segment(coverage.chain(), numbers.next()).ifPresent(segment -> {
-                meter.accept(segment.packed().size());
-                list.descendTo(segment.header().getRevision());
-                for (BackupRevision revision : segment.content().getRevisionsList().reversed()) {
-                    deletion(revision).filter(found -> restores(coverage, found.revision() - 1))
-                            .ifPresent(found -> list.add(found, time(revision), flags));
+        Chain chain = coverage.chain();
+        try (SegmentReader segments = chain
+                .read(chain.numbers(FileName.Kind.SEGMENT).descendingSet())) {
+            while (segments.hasNext() && !list.isFull()) {
+                try {
+                    Segment segment = segments.next();
+                    meter.accept(segment.packed().size());
+                    list.descendTo(segment.header().getRevision());
+                    for (BackupRevision revision : segment.content().getRevisionsList()
+                            .reversed()) {
+                        deletion(revision).filter(found -> restores(coverage, found.revision() - 1))
+                                .ifPresent(found -> list.add(found, time(revision), flags));
+                    }
+                } catch (DamagedFileException damaged) {
+                    warn(String.valueOf(damaged.getMessage()));
                 }
-            });
+            }
         }
     }
 
@@ -167,7 +206,7 @@ final class BackupHistory {
     }
 
     private Optional<Deletion> deletion(BackupRevision revision) {
-        return Deletion.of(revision.getNumber(), revision.getEventsList(), cluster.range());
+        return Deletion.of(revision.getNumber(), revision.getEventsList(), cluster::selects);
     }
 
     private Optional<Segment> segment(Chain chain, long number) throws IOException {

@@ -2,15 +2,15 @@
 package io.jangada.remote.internal.undo;
 
 import io.grpc.Deadline;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Changes;
+import io.jangada.remote.internal.reader.KeyPages;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
 import io.jangada.remote.internal.reader.Progress;
 import io.jangada.remote.internal.reader.Side;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,8 +23,6 @@ import java.util.regex.Pattern;
 
 /** The past of a range, as far as the cluster has not compacted it. */
 final class ClusterHistory {
-    private static final int PAGE_BYTES = 4 << 20;
-    private static final int PAGE_KEYS_MAX = 2_000;
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
     /** Before 3.4.31 and 3.5.13, etcd does not answer progress requests reliably (Kubernetes: FeatureSupportChecker). */
@@ -34,7 +32,7 @@ final class ClusterHistory {
     private final LiveKeys cluster;
     private final Path tempDir;
     private final Progress progress;
-    private int pageKeys = 16;
+    private final KeyPages pages = new KeyPages();
 
     ClusterHistory(LiveKeys cluster, Path tempDir, Progress progress) {
         this.cluster = cluster;
@@ -48,35 +46,29 @@ final class ClusterHistory {
         RangeRequest.Builder request = RangeRequest.newBuilder().setKey(cluster.range().key())
                 .setRangeEnd(cluster.range().end()).setRevision(revision);
         for (Optional<RangeResponse> page = page(request); page.isPresent(); page = page(request)) {
-            page.get().getKvsList().forEach(keys::add);
+            page.get().getKvsList().stream().filter(key -> cluster.selects(key.getKey()))
+                    .forEach(keys::add);
             meter.accept(page.get().getSerializedSize());
             if (!page.get().getMore()) {
                 return Optional.of(new Origin(revision, "the cluster's history",
-                        revision > 1 && cluster.count(revision - 1).orElse(0L) > keys.count()));
+                        revision > 1 && cluster.count(revision - 1).orElse(0L) > cluster
+                                .count(revision).orElse(0L),
+                        ""));
             }
             request.setKey(page.get().getKvsList().getLast().getKey().concat(Side.ZERO));
         }
         return Optional.empty();
     }
 
-    /* The API limits a page only by its keys. So their number follows the size of the last page, and falls after a failure. */
+    /** Whether the cluster still has {@code revision}, with exactly these {@code keys}. */
+    boolean has(long revision, KeyFile keys) throws IOException {
+        try (KeyFile own = new KeyFile(tempDir)) {
+            return read(revision, own).isPresent() && own.digest().matches(keys.digest());
+        }
+    }
+
     private Optional<RangeResponse> page(RangeRequest.Builder request) {
-        return cluster.call(side -> Calls.unless(Status.Code.OUT_OF_RANGE, () -> {
-            while (true) {
-                try {
-                    RangeResponse page = LiveKeys.kv(side)
-                            .range(request.setLimit(pageKeys).build());
-                    pageKeys = Math.clamp((long) pageKeys * PAGE_BYTES / page.getSerializedSize(),
-                            1, Math.min(2 * pageKeys, PAGE_KEYS_MAX));
-                    return page;
-                } catch (StatusRuntimeException failed) {
-                    pageKeys = Math.max(1, pageKeys / 8);
-                    if (!Calls.isTooLarge(failed) || request.getLimit() == 1) {
-                        throw failed;
-                    }
-                }
-            }
-        }));
+        return cluster.call(side -> pages.read(side, request));
     }
 
     /** The last deletions that the history can undo, the newest first. {@code notes} gets the limits of the search. */
@@ -111,8 +103,7 @@ final class ClusterHistory {
     }
 
     private void watch(Side side, long after, long last, Consumer<Deletion> found) {
-        // etcd sends a late watch 1,000 revisions every 100 ms (etcd: syncWatchersLoop). This allows twice as long.
-        Duration silenceMax = SILENCE_MAX.plusMillis((last - after) / 5);
+        Duration silenceMax = SILENCE_MAX.plus(catchUpTime(last - after));
         try (Changes changes = Changes.deletions(side, cluster.range(), after, tempDir)) {
             Deadline silence = Calls.deadline(silenceMax);
             for (long seen = after; seen < last;) {
@@ -122,7 +113,7 @@ final class ClusterHistory {
                 long received = changes.received();
                 List<Changes.Revision> next = changes.after(seen, Integer.MAX_VALUE,
                         Calls.deadline(PROGRESS_INTERVAL));
-                next.forEach(one -> Deletion.of(one.number(), one.events(), cluster.range())
+                next.forEach(one -> Deletion.of(one.number(), one.events(), cluster::selects)
                         .ifPresent(found));
                 seen = next.isEmpty() ? received : next.getLast().number();
                 if (!next.isEmpty()) {
@@ -137,7 +128,12 @@ final class ClusterHistory {
         }
     }
 
-    private static boolean tellsProgress(Side side) {
+    /** etcd sends a late watch 1,000 revisions every 100 ms (etcd: syncWatchersLoop). This allows twice as long. */
+    static Duration catchUpTime(long revisionCount) {
+        return Duration.ofMillis(revisionCount / 5);
+    }
+
+    static boolean tellsProgress(Side side) {
         return !WITHOUT_PROGRESS.matcher(side.status().getVersion()).matches();
     }
 }

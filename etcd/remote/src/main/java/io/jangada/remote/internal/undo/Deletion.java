@@ -5,9 +5,9 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.mvcc.Event;
 import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.reader.Changes;
-import io.jangada.remote.internal.reader.Range;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -20,10 +20,11 @@ record Deletion(long revision, int count, String samples) {
     private static final int SAMPLES_MAX = 3;
     private static final int SAMPLE_BYTES_MAX = 200;
 
-    /** Empty if the revision's {@code events} delete nothing in {@code range}. */
-    static Optional<Deletion> of(long revision, List<Event> events, Range range) {
+    /** Empty if the revision's {@code events} delete no key of the {@code selection}. */
+    static Optional<Deletion> of(long revision, List<Event> events,
+            Predicate<ByteString> selection) {
         List<ByteString> keys = events.stream().filter(event -> !Changes.isPut(event))
-                .map(event -> event.getKv().getKey()).filter(range::contains).toList();
+                .map(event -> event.getKv().getKey()).filter(selection).toList();
         if (keys.isEmpty()) {
             return Optional.empty();
         }

@@ -2,6 +2,7 @@
 package io.jangada.remote.internal.undo;
 
 import io.jangada.api.mvcc.KeyValue;
+import io.jangada.remote.internal.history.KeyDigest;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.reader.TempFiles;
 import io.jangada.server.internal.shared.text.FileErrors;
@@ -30,7 +31,7 @@ final class KeyFile implements AutoCloseable {
         try {
             file = TempFiles.nameless(tempDir);
         } catch (IOException failed) {
-            throw failure(failed);
+            throw failure(tempDir, failed);
         }
         out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
     }
@@ -39,7 +40,7 @@ final class KeyFile implements AutoCloseable {
         try {
             key.writeDelimitedTo(out);
         } catch (IOException failed) {
-            throw failure(failed);
+            throw failure(tempDir, failed);
         }
         count++;
         bytes += key.getSerializedSize();
@@ -54,8 +55,16 @@ final class KeyFile implements AutoCloseable {
                 keys.accept(KeyValue.parseDelimitedFrom(in));
             }
         } catch (IOException failed) {
-            throw failure(failed);
+            throw failure(tempDir, failed);
         }
+    }
+
+    /** Frees the disk space, and allows additions again. */
+    void clear() throws IOException {
+        out.flush();
+        file.truncate(0);
+        count = 0;
+        bytes = 0;
     }
 
     long count() {
@@ -66,7 +75,13 @@ final class KeyFile implements AutoCloseable {
         return bytes;
     }
 
-    private CommandFailure failure(IOException failed) {
+    KeyDigest digest() {
+        KeyDigest digest = new KeyDigest();
+        forEach(digest::add);
+        return digest;
+    }
+
+    static CommandFailure failure(Path tempDir, IOException failed) {
         return CommandFailure.error("cannot keep the keys in --temp-dir " + tempDir + ": "
                 + FileErrors.message(failed));
     }

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.undo;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.Compare;
@@ -23,7 +24,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** A range of keys in the running cluster. Its calls outlast a leader change, and need no rights outside the range. */
 final class LiveKeys {
@@ -31,13 +34,15 @@ final class LiveKeys {
 
     private final Side side;
     private final Range range;
+    private final Predicate<ByteString> selection;
     private final Retries retries;
     private final long clusterId;
     private long seenRevision;
     private boolean isConnected = true;
 
-    /** Connects. A mistyped endpoint fails as soon as in other commands. */
-    LiveKeys(EtcdClient client, Range range, Progress progress) {
+    /** Connects. {@code selection} accepts only keys of the range. A mistyped endpoint fails as soon as in other commands. */
+    LiveKeys(EtcdClient client, Range range, Predicate<ByteString> selection, Progress progress) {
+        this.selection = selection;
         this.range = range;
         side = new Side("cluster", client, System::nanoTime);
         side.workWithoutRoot(range.key());
@@ -49,6 +54,10 @@ final class LiveKeys {
 
     Range range() {
         return range;
+    }
+
+    boolean selects(ByteString key) {
+        return selection.test(key);
     }
 
     long clusterId() {
@@ -73,6 +82,14 @@ final class LiveKeys {
                 isConnected &= thrown instanceof Refused;
                 throw thrown;
             }
+        });
+    }
+
+    /** Like {@link #call}, without a result. */
+    void run(Consumer<Side> work) {
+        call(at -> {
+            work.accept(at);
+            return true;
         });
     }
 
@@ -119,10 +136,12 @@ final class LiveKeys {
     }
 
     /**
-     * Puts all keys if each still has the given mod revision, and its lease exists. After false, an earlier try with an unknown outcome
-     * may have put them.
+     * Puts all keys if each still has the given mod revision, and its lease exists. Returns the revision of the write. If there is
+     * none, an earlier try with an unknown outcome may have put the keys.
+     *
+     * @param mayWrite runs before each try, and can call the write off
      */
-    boolean putIfUnchanged(List<KeyValue> keys) {
+    Optional<Long> putIfUnchanged(List<KeyValue> keys, Predicate<Side> mayWrite) {
         TxnRequest.Builder puts = TxnRequest.newBuilder();
         for (KeyValue key : keys) {
             puts.addCompareBuilder().setKey(key.getKey()).setTarget(Compare.CompareTarget.MOD)
@@ -130,8 +149,11 @@ final class LiveKeys {
             puts.addSuccessBuilder().getRequestPutBuilder().setKey(key.getKey())
                     .setValue(key.getValue()).setLease(key.getLease());
         }
-        return call(at -> Calls.unless(Status.Code.NOT_FOUND, () -> txn(at, puts).getSucceeded()))
-                .orElse(false);
+        return call(at -> mayWrite.test(at)
+                ? Calls.unless(Status.Code.NOT_FOUND, () -> txn(at, puts))
+                        .filter(TxnResponse::getSucceeded)
+                        .map(done -> done.getHeader().getRevision())
+                : Optional.empty());
     }
 
     private TxnResponse txn(Side at, TxnRequest.Builder request) {

@@ -6,5 +6,6 @@ package io.jangada.remote.internal.undo;
  *
  * @param place the history or the chain, in words
  * @param isDeletion whether this revision itself has deleted keys of the range; the user may mean the one before it
+ * @param doubt why the keys may come from another history than the cluster's; empty if they do not
  */
-record Origin(long revision, String place, boolean isDeletion) {}
+record Origin(long revision, String place, boolean isDeletion, String doubt) {}

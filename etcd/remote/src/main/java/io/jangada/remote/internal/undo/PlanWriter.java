@@ -11,18 +11,26 @@ import io.jangada.remote.internal.undo.Tally.Fate;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
-/** Writes a confirmed plan. It leaves out each key that is no longer as the plan has seen it. */
+/**
+ * Writes a confirmed plan. It leaves out each key that is no longer as the plan has seen it.
+ *
+ * <p>A transaction cannot tell a missing key from one that was created and deleted again. So this reads the history before each try. It
+ * reads it again afterwards, and names any key that a client has created and deleted in between.
+ */
 final class PlanWriter {
     private final LiveKeys cluster;
     private final Quota quota;
+    private final LaterWrites later;
     private final Tally tally;
     private final Batches batches;
     private long writtenCount;
     private long writtenBytes;
 
-    PlanWriter(LiveKeys cluster, Quota quota, Tally tally) {
+    PlanWriter(LiveKeys cluster, Quota quota, LaterWrites later, Tally tally) {
+        this.later = later;
         this.cluster = cluster;
         this.quota = quota;
         this.tally = tally;
@@ -34,7 +42,7 @@ final class PlanWriter {
         try {
             batches.sendAll(plan, progress.meter("writing " + GoText.size(plan.bytes())));
             return writtenCount;
-        } catch (StatusRuntimeException | Refused | CommandFailure failed) {
+        } catch (StatusRuntimeException | Refused | UnknownHistory | CommandFailure failed) {
             throw CommandFailure.error(
                     failed instanceof StatusRuntimeException call
                             ? Calls.text(call)
@@ -46,9 +54,15 @@ final class PlanWriter {
 
     private void put(List<KeyValue> batch) {
         quota.requireForBatch(batch, writtenBytes);
-        if (cluster.putIfUnchanged(batch)) {
+        Optional<Long> revision = cluster.putIfUnchanged(batch, side -> {
+            later.catchUp(side);
+            return batch.stream().noneMatch(later::forbidsRevival);
+        });
+        if (revision.isPresent()) {
             writtenCount += batch.size();
             writtenBytes += Batches.bytes(batch);
+            later.passOwnWrite(revision.get());
+            batch.stream().filter(later::forbidsRevival).forEach(key -> tally.add(Fate.RACED, key));
         } else {
             batches.sendInHalves(stillAsPlanned(batch));
         }
@@ -65,7 +79,10 @@ final class PlanWriter {
                 case UNTOUCHED, BACK -> writtenCount++;
                 case LEASE_ENDED -> tally.add(Fate.LEASE_ENDED, planned);
                 case DELETED, CHANGED -> {
-                    if (now.getModRevision() == planned.getModRevision() && batch.size() > 1) {
+                    if (now.getModRevision() == 0 && later.forbidsRevival(planned)) {
+                        tally.add(Fate.DELETED_AGAIN, planned);
+                    } else if (now.getModRevision() == planned.getModRevision()
+                            && batch.size() > 1) {
                         rest.add(planned);
                     } else {
                         tally.add(Fate.CONFLICT, planned);

@@ -9,15 +9,20 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
-/** Compares the keys of the past with the cluster, and chooses the writes. It only reads, and needs no history. */
+/** Compares the keys of the past with the cluster and the later writes, and chooses the writes. It only reads. */
 final class Planner {
+    private static final Set<Fate> WRITTEN = Set.of(Fate.PUT_BACK, Fate.PUT_BACK_OLDER,
+            Fate.PUT_BACK_TERMINATING, Fate.OVERWRITE);
+
     private final LiveKeys cluster;
     private final Undo.Changed changed;
+    private final LaterWrites later;
     private final Tally tally;
     private long existingCount;
     private long untouchedCount;
 
-    Planner(LiveKeys cluster, Undo.Changed changed, Tally tally) {
+    Planner(LiveKeys cluster, Undo.Changed changed, LaterWrites later, Tally tally) {
+        this.later = later;
         this.cluster = cluster;
         this.changed = changed;
         this.tally = tally;
@@ -31,8 +36,34 @@ final class Planner {
     boolean plan(KeyFile past, KeyFile plan, Progress progress) {
         new Batches(batch -> compare(batch, plan), tally::addRefused)
                 .sendAll(past, progress.meter("comparing " + GoText.size(past.bytes())));
-        tally.addUnnamed(Fate.CREATED, Math.max(0, cluster.count(0).orElseThrow() - existingCount));
         return untouchedCount < past.count();
+    }
+
+    /** Counts the range's keys that the past lacks. Call this after {@link #plan}, and only if the whole range is selected. */
+    void countCreated() {
+        tally.addUnnamed(Fate.CREATED, Math.max(0, cluster.count(0).orElseThrow() - existingCount));
+    }
+
+    /** Names those of the {@code newKeys} that are gone again. The user may have meant a later moment, which has them. */
+    void nameDeleted(KeyFile newKeys) {
+        new Batches(batch -> {
+            Iterator<KeyValue> current = cluster.current(batch).iterator();
+            for (KeyValue key : batch) {
+                if (current.next().getModRevision() == 0) {
+                    tally.add(Fate.CREATED_AND_DELETED, key);
+                }
+            }
+        }, tally::addRefused).sendAll(newKeys, ignored -> {});
+    }
+
+    private Fate fateOfDeleted(KeyValue then) {
+        if (later.wasCreated(then)) {
+            return changed == Undo.Changed.OVERWRITE ? Fate.OVERWRITE : Fate.DELETED_AGAIN;
+        }
+        if (new KubernetesObject(then.getValue()).isTerminating()) {
+            return Fate.PUT_BACK_TERMINATING;
+        }
+        return later.wasChanged(then) ? Fate.PUT_BACK_OLDER : Fate.PUT_BACK;
     }
 
     private void compare(List<KeyValue> batch, KeyFile plan) {
@@ -46,7 +77,7 @@ final class Planner {
             Fate fate = switch (verdict) {
                 case UNTOUCHED, BACK -> Fate.SAME;
                 case LEASE_ENDED -> Fate.LEASE_ENDED;
-                case DELETED -> Fate.PUT_BACK;
+                case DELETED -> fateOfDeleted(then);
                 case CHANGED -> changed == Undo.Changed.OVERWRITE ? Fate.OVERWRITE : Fate.CONFLICT;
             };
             if (fate == Fate.SAME) {
@@ -54,7 +85,7 @@ final class Planner {
             } else {
                 tally.add(fate, then);
             }
-            if (fate == Fate.PUT_BACK || fate == Fate.OVERWRITE) {
+            if (WRITTEN.contains(fate)) {
                 plan.add(then.toBuilder().setModRevision(now.getModRevision()).build());
             }
         }

@@ -4,17 +4,41 @@ package io.jangada.remote.internal.undo;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import io.jangada.api.mvcc.KeyValue;
+import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
-/** Counts what happens to the keys. It names each key that is overwritten or left out, and the first ones that are put back. */
+/** Counts what happens to the keys. It names only the first of the keys that simply return. */
 final class Tally {
     private static final int PUT_BACK_NAMED_MAX = 20;
 
     enum Fate {
-        PUT_BACK("put back"), OVERWRITE("overwrite"), SAME("already as they were"), CREATED(
-                "keep, created later"), CONFLICT("keep, changed later"), LEASE_ENDED(
-                        "leave out, lease has ended"), REFUSED("leave out, refused");
+        /** The key was deleted, and nothing else happened to it. */
+        PUT_BACK("put back"),
+        /** The key had changed between the moment and its deletion. */
+        PUT_BACK_OLDER("put back, without its later changes"),
+        /** The value of the moment has a {@code deletionTimestamp}. */
+        PUT_BACK_TERMINATING("put back, but Kubernetes was already deleting it"),
+        /** The user has chosen to replace the key's later writes. */
+        OVERWRITE("overwrite"),
+        /** The key has the value and lease of the moment. */
+        SAME("already as they were"),
+        /** The key exists now, but not at the moment. */
+        CREATED("keep, created later"),
+        /** The key exists neither now nor at the moment. */
+        CREATED_AND_DELETED("leave out, created later and deleted"),
+        /** The key has another value or lease. */
+        CONFLICT("keep, changed later"),
+        /** The key was deleted, created, and deleted again. */
+        DELETED_AGAIN("skip, written again after its deletion"),
+        /** The same, but between the last check and the transaction. */
+        RACED("put back, but a client had just written and deleted it"),
+        /** See {@link Verdict#LEASE_ENDED}. */
+        LEASE_ENDED("leave out, lease has ended"),
+        /** See {@link Refused}. */
+        REFUSED("leave out, refused");
 
         private final String words;
 
@@ -59,6 +83,37 @@ final class Tally {
     void printCounts() {
         counts.elementSet()
                 .forEach(fate -> out.accept("  " + keys(count(fate)) + ": " + fate.words));
+    }
+
+    /**
+     * Prints the {@code result}.
+     *
+     * @throws CommandFailure if a key needs the user's attention
+     */
+    void report(String result) {
+        int ended = count(Fate.LEASE_ENDED);
+        out.accept(result
+                + (ended == 0 ? "" : "; left out " + keys(ended) + " whose lease has ended"));
+        List<String> problems = new ArrayList<>();
+        if (count(Fate.REFUSED) > 0) {
+            problems.add("the cluster has refused " + keys(count(Fate.REFUSED)));
+        }
+        if (count(Fate.DELETED_AGAIN) > 0) {
+            problems.add("skipped " + keys(count(Fate.DELETED_AGAIN))
+                    + " that a client wrote and deleted again. To revive those, repeat the command with --ignore-history");
+        }
+        if (count(Fate.CONFLICT) > 0) {
+            problems.add("kept the later writes to " + keys(count(Fate.CONFLICT))
+                    + ". To replace those, repeat the command with --overwrite");
+        }
+        String heading = problems.isEmpty() ? "" : "not all keys are back: ";
+        if (count(Fate.RACED) > 0) {
+            problems.add("revived " + keys(count(Fate.RACED))
+                    + " that a client had just written and deleted. Delete those if they should stay deleted");
+        }
+        if (!problems.isEmpty()) {
+            throw CommandFailure.error(heading + String.join("; ", problems));
+        }
     }
 
     static String keys(long count) {

@@ -2,9 +2,11 @@
 package io.jangada.remote.internal.undo;
 
 import io.grpc.StatusRuntimeException;
+import io.jangada.api.mvcc.KeyValue;
 import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.output.TerminalText;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Progress;
@@ -23,7 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a range of keys back as it was. It copies the past into a file, compares that with the cluster, and writes the confirmed plan.
+ * Puts a range of keys back as it was. It copies the past into a file, compares that with the cluster and its history,
+ * and writes the confirmed plan.
  *
  * <p>It never deletes a key. It stores no state: after a crash, the next plan finds the keys that are back already.
  */
@@ -31,7 +34,7 @@ public final class Undo {
     /** The usual length of a list of deletions. */
     public static final int LISTED_DEFAULT = 20;
 
-    /** What happens to a key that exists with another value or lease. */
+    /** What happens to a key that exists with another value or lease, or was written again after its deletion. */
     public enum Changed {
         KEEP, OVERWRITE
     }
@@ -41,15 +44,30 @@ public final class Undo {
     private final Path tempDir;
     private final Progress progress;
     private final Consumer<String> out;
+    private final @Nullable KubernetesNamespace namespace;
     private @Nullable BackupHistory backup;
+    private boolean ignoresHistory;
 
     /** Connects to the cluster. {@code out} gets the lines of lists, plans and results. The caller closes the client. */
     public Undo(EtcdClient client, Range range, Path tempDir, Progress progress,
             Consumer<String> out) {
+        this(new LiveKeys(client, range, range::contains, progress), null, tempDir, progress, out);
+    }
+
+    /** The same for the keys of a Kubernetes namespace. */
+    public Undo(EtcdClient client, KubernetesNamespace namespace, Path tempDir, Progress progress,
+            Consumer<String> out) {
+        this(new LiveKeys(client, namespace.range(), namespace::contains, progress), namespace,
+                tempDir, progress, out);
+    }
+
+    private Undo(LiveKeys cluster, @Nullable KubernetesNamespace namespace, Path tempDir,
+            Progress progress, Consumer<String> out) {
+        this.cluster = cluster;
+        this.namespace = namespace;
         this.tempDir = tempDir;
         this.progress = progress;
         this.out = line -> out.accept(TerminalText.line(line));
-        cluster = new LiveKeys(client, range, progress);
         history = new ClusterHistory(cluster, tempDir, progress);
     }
 
@@ -59,7 +77,12 @@ public final class Undo {
      * @param chain the chain to use, whatever its cluster and history; 0 for a chain that is proved to be this cluster's
      */
     public void useBackup(ChainFiles files, Moments moments, long chain) throws IOException {
-        backup = new BackupHistory(cluster, files, moments, chain);
+        backup = new BackupHistory(cluster, files, moments, chain, tempDir);
+    }
+
+    /** Puts back each missing key, whatever happened to it after the moment. */
+    public void ignoreHistory() {
+        ignoresHistory = true;
     }
 
     /** Prints the last deletions, each with the flags that undo it. */
@@ -79,47 +102,137 @@ public final class Undo {
      */
     public void run(Moment moment, Changed changed, BooleanSupplier confirmation)
             throws IOException {
+        if (namespace != null && changed == Changed.KEEP) {
+            namespace.requireNotTerminating(cluster);
+        }
         Tally tally = new Tally(out);
-        try (KeyFile plan = new KeyFile(tempDir)) {
-            plan(moment, changed, plan, tally);
-            if (plan.count() == 0) {
-                report("nothing to write", tally);
-                return;
+        try (KeyFile past = new KeyFile(tempDir); KeyFile plan = new KeyFile(tempDir)) {
+            Origin origin = namespace == null
+                    ? read(moment, past)
+                    : readBeforeTermination(namespace, moment, past);
+            out.accept("Revision " + origin.revision() + " has " + Tally.keys(past.count()) + " in "
+                    + origin.place() + ".");
+            try (LaterWrites later = new LaterWrites(cluster, origin.revision(), tempDir,
+                    progress)) {
+                Optional<String> gap = ignoresHistory
+                        ? Optional.empty()
+                        : readLater(origin, past, later);
+                boolean hasChanges = plan(new Planner(cluster, changed, later, tally), past, later,
+                        plan);
+                summarize(origin, hasChanges, tally);
+                if (changed == Changed.OVERWRITE) {
+                    later.allowRevivals();
+                    gap.ifPresent(reason -> progress.say("warning: " + reason));
+                } else if (gap.isPresent() && plan.count() > 0) {
+                    throw refusal(gap.get());
+                }
+                past.clear();
+                write(plan, later, tally, confirmation);
             }
-            Quota quota = new Quota(cluster);
-            quota.requireForPlan(plan);
-            if (!confirmation.getAsBoolean()) {
-                throw CommandFailure.error("nothing was written: the plan was not confirmed");
-            }
-            report("put back "
-                    + Tally.keys(new PlanWriter(cluster, quota, tally).write(plan, progress)),
-                    tally);
         }
     }
 
-    private void plan(Moment moment, Changed changed, KeyFile plan, Tally tally)
+    private Origin read(Moment moment, KeyFile past) throws IOException {
+        return backup == null || backup.endsBefore(moment)
+                ? readHistory(moment, past)
+                : backup.read(moment, past);
+    }
+
+    /* Kubernetes would delete a Namespace with a deletionTimestamp again, and has deleted some of its objects already. */
+    private Origin readBeforeTermination(KubernetesNamespace selected, Moment moment, KeyFile past)
             throws IOException {
-        try (KeyFile past = new KeyFile(tempDir)) {
-            Origin origin = backup == null || backup.endsBefore(moment)
-                    ? readHistory(moment, past)
-                    : backup.read(moment, past, tempDir);
-            long revision = origin.revision();
-            String hint = "revision " + revision
-                    + " is itself a deletion. To undo that one, use --at " + (revision - 1);
-            out.accept("Revision " + revision + " has " + Tally.keys(past.count()) + " in "
-                    + origin.place() + ".");
-            if (!new Planner(cluster, changed, tally).plan(past, plan, progress)) {
-                throw origin.isDeletion()
-                        ? CommandFailure.error("nothing to undo: " + hint)
-                        : withChoices("nothing to undo: no key of revision " + revision
-                                + " was deleted or changed since");
-            }
-            out.accept("Plan for revision " + revision + ":");
-            tally.printCounts();
-            if (origin.isDeletion()) {
-                out.accept("Note: " + hint + ".");
-            }
+        Origin origin = read(moment, past);
+        KeyValue key = selected.objectIn(past).orElseThrow(() -> withChoices("revision "
+                + origin.revision()
+                + " has no key " + GoText.quoted(selected.objectKey())
+                + ": check the name, give the API server's --etcd-prefix as KEY, or choose another --at"));
+        KubernetesObject object = new KubernetesObject(key.getValue());
+        long before = key.getModRevision() - 1;
+        if (object.isTerminating()) {
+            out.accept("The namespace was terminating at revision " + origin.revision()
+                    + ". Going back to revision " + before + ".");
+            past.clear();
+            return readBeforeTermination(selected, new Moment.AtRevision(before), past);
         }
+        if (!object.isReadable() && key.getVersion() > 1) {
+            progress.say(
+                    "warning: cannot read the Namespace, which may be encrypted. If it was already terminating,"
+                            + " Kubernetes will delete it again. Its previous value is at --at "
+                            + before);
+        }
+        return origin;
+    }
+
+    /** Returns the reason if some of the later writes are unknown. */
+    private Optional<String> readLater(Origin origin, KeyFile past, LaterWrites later)
+            throws IOException {
+        try {
+            if (!origin.doubt().isEmpty() && !history.has(origin.revision(), past)) {
+                throw new UnknownHistory(origin.doubt());
+            }
+            later.read(backup);
+            return Optional.empty();
+        } catch (UnknownHistory unknown) {
+            return Optional.of(String.valueOf(unknown.getMessage()));
+        }
+    }
+
+    private boolean plan(Planner planner, KeyFile past, LaterWrites later, KeyFile plan)
+            throws IOException {
+        boolean hasChanges = planner.plan(past, plan, progress);
+        if (namespace == null) {
+            planner.countCreated();
+        }
+        try (KeyFile newKeys = new KeyFile(tempDir)) {
+            later.addNewKeys(past, newKeys);
+            planner.nameDeleted(newKeys);
+        }
+        return hasChanges;
+    }
+
+    private void summarize(Origin origin, boolean hasChanges, Tally tally) {
+        long revision = origin.revision();
+        boolean isDeletion = origin.isDeletion() && namespace == null;
+        String hint = "revision " + revision + " is itself a deletion. To undo that one, use --at "
+                + (revision - 1);
+        if (!hasChanges) {
+            throw isDeletion
+                    ? CommandFailure.error("nothing to undo: " + hint)
+                    : withChoices("nothing to undo: no key of revision " + revision
+                            + " was deleted or changed since");
+        }
+        out.accept("Plan for revision " + revision + ":");
+        tally.printCounts();
+        if (isDeletion) {
+            out.accept("Note: " + hint + ".");
+        }
+        if (namespace == null
+                && tally.count(Fate.PUT_BACK_OLDER) + tally.count(Fate.CREATED_AND_DELETED) > 0) {
+            out.accept(
+                    "Note: some deleted keys had newer values. To get those, leave out --at, and choose a revision from the list.");
+        }
+    }
+
+    private CommandFailure refusal(String gap) {
+        return CommandFailure.error("nothing was written: " + gap, List.of(
+                backup == null
+                        ? "If a backup has the later revisions, add --backup."
+                        : "If \"backup run\" is only behind, wait for it and repeat the command.",
+                "To put back all missing keys, also those that were deleted again on purpose, add --ignore-history."));
+    }
+
+    private void write(KeyFile plan, LaterWrites later, Tally tally, BooleanSupplier confirmation) {
+        if (plan.count() == 0) {
+            tally.report("nothing to write");
+            return;
+        }
+        Quota quota = new Quota(cluster);
+        quota.requireForPlan(plan);
+        if (!confirmation.getAsBoolean()) {
+            throw CommandFailure.error("nothing was written: the plan was not confirmed");
+        }
+        tally.report("put back "
+                + Tally.keys(new PlanWriter(cluster, quota, later, tally).write(plan, progress)));
     }
 
     private Origin readHistory(Moment moment, KeyFile past) {
@@ -161,22 +274,5 @@ public final class Undo {
         return cluster.range().end().isEmpty()
                 ? Optional.of("This is for one key. Add --prefix for all keys that begin with it.")
                 : Optional.empty();
-    }
-
-    private void report(String result, Tally tally) {
-        int ended = tally.count(Fate.LEASE_ENDED);
-        out.accept(result
-                + (ended == 0 ? "" : "; left out " + Tally.keys(ended) + " whose lease has ended"));
-        List<String> problems = new ArrayList<>();
-        if (tally.count(Fate.REFUSED) > 0) {
-            problems.add("the cluster has refused " + Tally.keys(tally.count(Fate.REFUSED)));
-        }
-        if (tally.count(Fate.CONFLICT) > 0) {
-            problems.add("kept the later writes to " + Tally.keys(tally.count(Fate.CONFLICT))
-                    + ". To replace those, repeat the command with --overwrite");
-        }
-        if (!problems.isEmpty()) {
-            throw CommandFailure.error("not all keys are back: " + String.join("; ", problems));
-        }
     }
 }

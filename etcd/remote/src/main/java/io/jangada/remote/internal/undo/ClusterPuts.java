@@ -1,0 +1,132 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.undo;
+
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.mvcc.Event;
+import io.jangada.api.mvcc.KeyValue;
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Changes;
+import io.jangada.remote.internal.reader.NeedsSnapshot;
+import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.reader.Range;
+import io.jangada.remote.internal.reader.Side;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the cluster's puts in a range, without a gap. The watch stays open between reads, so a compaction does no harm.
+ *
+ * <p>A watch of a range needs progress notifications to prove that it is complete. With an etcd that lacks them, this watches all keys. If
+ * the user may not do that, it reads the range at each revision.
+ */
+final class ClusterPuts implements AutoCloseable {
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
+    private final Range range;
+    private final Path tempDir;
+    private final LongConsumer meter;
+    private long seenRevision;
+    private @Nullable Changes watch;
+    private boolean isFiltered;
+
+    /** Begins after {@code revision}. */
+    ClusterPuts(Range range, long revision, Path tempDir, Progress progress) {
+        this.range = range;
+        this.tempDir = tempDir;
+        meter = progress.meter("reading the later writes");
+        seenRevision = revision;
+    }
+
+    /** Leaves out the puts up to {@code revision}, which the caller knows. */
+    void skipTo(long revision) {
+        seenRevision = Math.max(seenRevision, revision);
+    }
+
+    /**
+     * Passes on the next puts up to {@code revision}, and perhaps some outside the range. After a failure, the next call resumes.
+     *
+     * @throws UnknownHistory if the cluster cannot send them
+     */
+    void readTo(Side side, long revision, Consumer<KeyValue> puts) {
+        try {
+            if (watch == null) {
+                watch = open(side);
+            }
+            if (watch == null) {
+                poll(side, revision, puts);
+            } else {
+                follow(watch, revision, puts);
+            }
+        } catch (StatusRuntimeException failed) {
+            close();
+            throw failed instanceof NeedsSnapshot ? new UnknownHistory(Calls.text(failed)) : failed;
+        }
+    }
+
+    private @Nullable Changes open(Side side) {
+        Changes.requireReachable(side, seenRevision, "history that undo has read");
+        isFiltered = ClusterHistory.tellsProgress(side);
+        if (isFiltered) {
+            return Changes.puts(side, range, seenRevision, tempDir);
+        }
+        boolean mayReadAll = Calls.unless(Status.Code.PERMISSION_DENIED, () -> side.range(
+                RangeRequest.newBuilder().setKey(Side.ZERO).setRangeEnd(Side.ZERO)
+                        .setCountOnly(true)))
+                .isPresent();
+        return mayReadAll ? Changes.watch(side, seenRevision, tempDir) : null;
+    }
+
+    private void follow(Changes changes, long revision, Consumer<KeyValue> puts) {
+        changes.after(seenRevision, 0, Calls.deadline(Duration.ZERO)); // Frees the skipped revisions.
+        Duration silenceMax = SILENCE_MAX.plus(ClusterHistory.catchUpTime(revision - seenRevision));
+        Deadline silence = Calls.deadline(silenceMax);
+        while (seenRevision < revision) {
+            long received = changes.received();
+            if (isFiltered && received < revision) {
+                changes.requestProgress();
+            }
+            List<Changes.Revision> next = changes.after(seenRevision, Integer.MAX_VALUE,
+                    Calls.deadline(PROGRESS_INTERVAL));
+            next.stream().filter(one -> one.number() <= revision)
+                    .flatMap(one -> one.events().stream())
+                    .filter(Changes::isPut).map(Event::getKv).forEach(puts);
+            long reached = next.isEmpty() ? received : next.getLast().number();
+            if (reached > seenRevision) {
+                seenRevision = Math.min(reached, revision);
+                next.forEach(one -> meter.accept(one.bytes()));
+                silence = Calls.deadline(silenceMax);
+            } else if (silence.isExpired()) {
+                throw Calls.notYet("the watch has stalled after revision " + seenRevision);
+            }
+        }
+    }
+
+    private void poll(Side side, long revision, Consumer<KeyValue> puts) {
+        while (seenRevision < revision) {
+            long next = seenRevision + 1;
+            RangeResponse written = LiveKeys.kv(side)
+                    .range(RangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end())
+                            .setRevision(next).setMinModRevision(next).setKeysOnly(true).build());
+            written.getKvsList().forEach(puts);
+            meter.accept(written.getSerializedSize());
+            seenRevision = next;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (watch != null) {
+            watch.close();
+            watch = null;
+        }
+    }
+}
