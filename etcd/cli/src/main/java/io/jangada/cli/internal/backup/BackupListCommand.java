@@ -6,6 +6,7 @@ import io.jangada.cli.print.Printer;
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.restore.Catalog;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +28,7 @@ final class BackupListCommand implements Callable<Integer> {
         try (Destination destination = backup.open()) {
             Catalog catalog = backup.catalog(destination);
             printer.print(new ChainsAnswer(catalog, catalog.coverages(), backup.moments()));
+            catalog.warnIfAmbiguous();
         }
         return 0;
     }

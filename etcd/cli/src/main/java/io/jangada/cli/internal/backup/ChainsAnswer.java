@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
+import io.jangada.api.internal.BackupStart;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
 import io.jangada.remote.internal.chain.FileName;
@@ -9,8 +10,11 @@ import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.restore.Catalog;
 import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.restore.Moments;
+import io.jangada.remote.internal.retention.ChainFacts;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The chains of a backup, with their snapshots and the moments that they restore. */
@@ -24,6 +28,11 @@ record ChainsAnswer(Catalog catalog, List<Coverage> coverages, Moments moments) 
                             + span.start().getRevision() + ", "
                             + moments.text(span.start().getTimeMillis())));
             lines.line("  size:     " + GoText.size(bytes(coverage)));
+            coverage.retention().ifPresent(facts -> lines.line("  keeps:    "
+                    + Coverage.periodText(facts.keepMillis())
+                    + start(facts).map(start -> "; history should begin at "
+                            + moments.text(start.getTimeMillis()) + " in chain " + start.getChain())
+                            .orElse("")));
         }
     }
 
@@ -33,8 +42,21 @@ record ChainsAnswer(Catalog catalog, List<Coverage> coverages, Moments moments) 
                 coverage.chain().number(), "cluster", GoText.id(coverage.cluster()),
                 "began", coverage.reason(), "bytes", bytes(coverage), "problems",
                 coverage.chain().problems(),
+                "retention", coverage.retention().map(this::retentionJson).orElse(Map.of()),
                 "restores", Span.joined(coverage.spans()).stream().map(this::rangeJson).toList(),
                 "snapshots", coverage.spans().stream().map(this::snapshotJson).toList()))).toList();
+    }
+
+    private Map<String, Object> retentionJson(ChainFacts facts) {
+        Map<String, Object> json = new TreeMap<>(
+                Map.of("keep", Coverage.periodText(facts.keepMillis())));
+        start(facts).ifPresent(start -> json.putAll(Map.of("firstChain", start.getChain(),
+                "firstTime", moments.text(start.getTimeMillis()))));
+        return json;
+    }
+
+    private static Optional<BackupStart> start(ChainFacts facts) {
+        return facts.starts().stream().min(Comparator.comparingLong(BackupStart::getChain));
     }
 
     private Map<String, Object> rangeJson(Span span) {

@@ -124,6 +124,20 @@ public final class Catalog {
         return found.getFirst();
     }
 
+    /** The chains that may have the latest state. If there are several, a restore needs {@code --chain}. */
+    public List<Coverage> latest() throws IOException {
+        return coverages(ChainChoice.among(chains).candidates(new Moment.Latest()));
+    }
+
+    /** Prints a warning if a restore of the latest state needs {@code --chain}. */
+    public void warnIfAmbiguous() throws IOException {
+        ChainChoice choice = ChainChoice.among(chains);
+        if (choice.candidates(new Moment.Latest()).size() > 1) {
+            files.progress().say("warning: a restore of the latest state needs --chain: "
+                    + String.join("; ", choice.doubts()));
+        }
+    }
+
     private CommandFailure notCovered(Moment moment) throws IOException {
         List<Coverage> all = coverages();
         return CommandFailure.error("the backup does not cover " + moments.text(moment)

@@ -14,19 +14,19 @@ import java.util.List;
 /**
  * The chains that a moment can mean. A restore proceeds only if there is exactly one.
  *
- * <p>A <i>lineage</i> is a sequence of chains in which each continues the one before. A restored cluster begins another lineage. No file
- * shows whether that cluster is a drill's copy or the new production, so only the user can say which lineage has the latest state.
+ * <p>A <i>branch</i> is a sequence of chains in which each continues the one before. A restored cluster begins another branch. No file
+ * shows whether that cluster is a drill's copy or the new production, so only the user can say which branch has the latest state.
  */
 final class ChainChoice {
     /** In the order of their first chains. */
-    private final List<List<Chain>> lineages = new ArrayList<>();
+    private final List<List<Chain>> branches = new ArrayList<>();
     private final List<Chain> archived;
 
     private ChainChoice(List<Chain> archived) {
         this.archived = archived;
     }
 
-    /** Sorts {@code chains}, the oldest first, into lineages. */
+    /** Sorts {@code chains}, the oldest first, into branches. */
     static ChainChoice among(List<Chain> chains) throws IOException {
         Chain.loadEnds(chains);
         ChainChoice choice = new ChainChoice(archivedPast(chains));
@@ -47,9 +47,12 @@ final class ChainChoice {
         while (count < chains.size() && isArchived(chains.get(count))) {
             count++;
         }
-        boolean isContinued = count > 0 && count < chains.size()
-                && new Succession(chains.get(count - 1), chains.get(count)).isClaimed();
-        return isContinued ? chains.subList(0, count) : List.of();
+        for (Chain old : chains.subList(0, count)) {
+            if (count == chains.size() || !new Succession(old, chains.get(count)).isRecorded()) {
+                return List.of();
+            }
+        }
+        return chains.subList(0, count);
     }
 
     private static boolean isArchived(Chain chain) throws IOException {
@@ -58,31 +61,31 @@ final class ChainChoice {
                         .filter(DamagedFileException::isArchived).isPresent();
     }
 
-    /* If the chain fits several lineages, it joins the newest, which has the least trust. Only a common run also merges the others. */
+    /* If the chain fits several branches, it joins the newest, which has the least trust. Only a common run also merges the others. */
     private void add(Chain chain) throws IOException {
         List<Chain> joined = new ArrayList<>();
-        for (List<Chain> lineage : List.copyOf(lineages.reversed())) {
-            if ((joined.isEmpty() || Kinship.of(lineage.getLast(), chain) == Kinship.SAME_RUN)
-                    && new Succession(lineage.getLast(), chain).doubt().isEmpty()) {
-                lineages.remove(lineage);
-                joined.addAll(0, lineage);
+        for (List<Chain> branch : List.copyOf(branches.reversed())) {
+            if ((joined.isEmpty() || Kinship.of(branch.getLast(), chain) == Kinship.SAME_RUN)
+                    && new Succession(branch.getLast(), chain).doubt().isEmpty()) {
+                branches.remove(branch);
+                joined.addAll(0, branch);
             }
         }
         joined.add(chain);
-        lineages.add(joined);
-        lineages.sort(Comparator.comparingLong(lineage -> lineage.getFirst().number()));
+        branches.add(joined);
+        branches.sort(Comparator.comparingLong(branch -> branch.getFirst().number()));
     }
 
-    /** Why the chains do not form one readable lineage, in words. */
+    /** Why the chains do not form one readable branch, in words. */
     List<String> doubts() throws IOException {
         List<String> doubts = new ArrayList<>();
         if (!archived.isEmpty()) {
             doubts.add("ignoring the chains up to chain " + archived.getLast().number()
                     + ", because they are archived");
         }
-        for (int i = 1; i < lineages.size(); i++) {
-            Chain first = lineages.get(i).getFirst();
-            Chain before = lineages.get(i - 1).stream()
+        for (int i = 1; i < branches.size(); i++) {
+            Chain first = branches.get(i).getFirst();
+            Chain before = branches.get(i - 1).stream()
                     .filter(chain -> chain.number() < first.number()).toList().getLast();
             new Succession(before, first).doubt().ifPresent(doubts::add);
         }
@@ -92,7 +95,7 @@ final class ChainChoice {
     /** The chains that {@code moment} can mean, the oldest first. */
     List<Chain> candidates(Moment moment) throws IOException {
         List<Chain> found = new ArrayList<>(moment instanceof Moment.Latest
-                ? lineages.stream().map(List::getLast).toList()
+                ? branches.stream().map(List::getLast).toList()
                 : having(moment));
         if (found.size() == 1) {
             found.addAll(rivalsOf(found.getFirst()));
@@ -103,7 +106,7 @@ final class ChainChoice {
 
     /* The chains that were recording at the moment, or else those whose snapshots have it in their history. */
     private List<Chain> having(Moment moment) throws IOException {
-        List<Chain> all = lineages.stream().flatMap(List::stream).toList();
+        List<Chain> all = branches.stream().flatMap(List::stream).toList();
         List<Chain> found = new ArrayList<>();
         for (Chain chain : all) {
             if (Coverage.ofEnds(chain).claims(moment)) {
@@ -120,12 +123,12 @@ final class ChainChoice {
         return found;
     }
 
-    /* A lineage that began while an older one was recording is probably a drill. It must not stand in for moments that the older one lacks. */
+    /* A branch that began while an older one was recording is probably a drill. It must not stand in for moments that the older one lacks. */
     private List<Chain> rivalsOf(Chain chain) throws IOException {
-        List<Chain> own = lineages.stream().filter(lineage -> lineage.contains(chain)).findFirst()
+        List<Chain> own = branches.stream().filter(branch -> branch.contains(chain)).findFirst()
                 .orElseThrow();
         List<Chain> rivals = new ArrayList<>();
-        for (List<Chain> older : lineages.subList(0, lineages.indexOf(own))) {
+        for (List<Chain> older : branches.subList(0, branches.indexOf(own))) {
             if (older.getLast().number() > own.getFirst().number()
                     || new Succession(older.getLast(), own.getFirst()).mayOverlap()) {
                 rivals.add(older.getLast());

@@ -7,10 +7,15 @@ import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.FileName.Kind;
 import io.jangada.remote.internal.chain.Span;
+import io.jangada.remote.internal.output.GoText;
+import io.jangada.remote.internal.retention.ChainFacts;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /**
@@ -50,6 +55,20 @@ public record Coverage(Chain chain, List<BackupHeader> headers, List<Span> spans
     /** Why the chain began. */
     public String reason() {
         return headers.isEmpty() ? "unknown" : headers.getFirst().getReason();
+    }
+
+    /** The retention record of the last intact segment; empty if it records no period. */
+    public Optional<ChainFacts> retention() {
+        return headers.stream().max(Comparator.comparingLong(BackupHeader::getNumber))
+                .map(ChainFacts::of).filter(ChainFacts::hasPeriod);
+    }
+
+    /** A retention period as {@code --keep} accepts it. */
+    public static String periodText(long millis) {
+        Duration period = Duration.ofMillis(millis);
+        return period.equals(Duration.ofDays(period.toDays()))
+                ? period.toDays() + "d"
+                : GoText.duration(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     /** Whether the chain may have been recording at {@code moment}. */

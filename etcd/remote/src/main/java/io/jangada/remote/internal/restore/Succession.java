@@ -3,17 +3,15 @@ package io.jangada.remote.internal.restore;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
-import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Kinship;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Decides whether a newer chain takes the place of an older one, or may be from a copy of its cluster. */
 record Succession(Chain older, Chain newer) {
-    /** Each header of a chain tells where the chain before it stood at the beginning. The fact is part of the reason. */
+    /** Release 0.5.0 records where the predecessor stood only in the reason for a new chain. */
     private static final Pattern PREDECESSOR = Pattern
             .compile("; chain (\\d{1,18}) ends at revision (\\d{1,18})$");
 
@@ -52,6 +50,9 @@ record Succession(Chain older, Chain newer) {
 
     /** Whether the older chain may have grown after the newer one began. A lost end could hide that. */
     boolean mayOverlap() throws IOException {
+        if (newer.first().isPresent() && lastSegmentAtStart() != 0) {
+            return older.lastNumber() != lastSegmentAtStart();
+        }
         if (older.last().isEmpty() || newer.first().isEmpty()
                 || end(older).getNumber() < older.lastNumber()) {
             return true;
@@ -71,17 +72,23 @@ record Succession(Chain older, Chain newer) {
                 && newer.spans().stream().allMatch(span -> span.historyRevision() > reached);
     }
 
-    /** Whether the newer chain's own files say that it followed the older one, and show no sign of another source. */
-    boolean isClaimed() throws IOException {
+    /** Whether the newer chain's own files show that it followed the older one. This reads no file of the older chain. */
+    boolean isRecorded() throws IOException {
         if (newer.first().isEmpty()) {
             return false;
         }
+        if (start().getRetention().hasAncestry()) {
+            return lastSegmentAtStart() == older.lastNumber()
+                    && start().getDivergedChain() < older.number();
+        }
         Matcher seen = PREDECESSOR.matcher(start().getReason());
-        return seen.find() && Long.parseLong(seen.group(1)) == older.number()
-                && Long.parseLong(seen.group(2)) <= start().getRevision()
-                && start().getDivergedChain() == 0
-                && Stream.of(Doubt.OTHER_MEMBERS, Doubt.OTHER_ENDPOINTS).map(Doubt::text)
-                        .noneMatch(start().getReason()::contains);
+        return seen.find() && Long.parseLong(seen.group(1)) >= older.number()
+                && Long.parseLong(seen.group(2)) <= start().getRevision();
+    }
+
+    /* Where the older chain ended when the newer one began; 0 if their addresses differ, or release 0.5.0 began the newer one. */
+    private long lastSegmentAtStart() throws IOException {
+        return start().getRetention().getAncestry().getLastSegmentsOrDefault(older.number(), 0);
     }
 
     private BackupHeader start() throws IOException {

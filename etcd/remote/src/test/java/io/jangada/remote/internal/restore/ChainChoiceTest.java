@@ -135,12 +135,30 @@ class ChainChoiceTest {
         backup.assertRefuses(production.time(), "is archived");
     }
 
-    @Test
-    void archivedChainDoesNotYieldToAKnownCopy() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"4, 0, true", "3, 0, false", "0, 0, false", "4, 1, false"})
+    void archivedChainYieldsOnlyToItsRecordedSuccessor(long lastSegment, long divergedChain,
+            boolean yields) throws IOException {
         backup.archive();
-        production.fork().with(header -> header.setDivergedChain(1)).begin();
+        Writer next = production.fork().with(header -> header.setDivergedChain(divergedChain)
+                .getRetentionBuilder().getAncestryBuilder().putLastSegments(1, lastSegment))
+                .begin();
 
-        backup.assertRefuses(LATEST, "Choose a chain", "is archived");
+        if (yields) {
+            assertThat(backup.restore(LATEST)).isEqualTo(next.end());
+        } else {
+            backup.assertRefuses(LATEST, "Choose a chain", "is archived");
+        }
+    }
+
+    @Test
+    void recordedSegmentNumberOutranksTheClocks() throws IOException {
+        Writer next = production.fork().with(header -> header.setTimeMillis(0).getRetentionBuilder()
+                .getAncestryBuilder().putLastSegments(1, 4)).begin();
+        assertThat(backup.restore(LATEST)).isEqualTo(next.end());
+
+        production.append(1, 0);
+        backup.assertRefuses(LATEST, "at the same time");
     }
 
     @ParameterizedTest
