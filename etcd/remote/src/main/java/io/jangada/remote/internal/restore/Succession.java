@@ -60,10 +60,10 @@ record Succession(Chain older, Chain newer) {
         BackupHeader end = end(older);
         // The clocks of two commands can differ. But a chain inherits the recorded time of its predecessor.
         Matcher seen = PREDECESSOR.matcher(start().getReason());
-        boolean hasGrown = seen.find() && Long.parseLong(seen.group(1)) == older.number()
-                && (end.getRevision() > Long.parseLong(seen.group(2))
+        boolean hasChanged = seen.find() && Long.parseLong(seen.group(1)) == older.number()
+                && (end.getRevision() != Long.parseLong(seen.group(2))
                         || end.getRecordedMillis() > start().getRecordedMillis());
-        return hasGrown || end.getTimeMillis() > start().getTimeMillis();
+        return hasChanged || end.getTimeMillis() > start().getTimeMillis();
     }
 
     private boolean skipsRevisions() throws IOException {
