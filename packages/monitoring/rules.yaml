@@ -166,6 +166,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} has had failures for half an hour. Read the backup's log."
+      # The 10m cover a restart, after which the process reports 0 until it has listed the destination.
+      - alert: JangadaBackupLostHistory
+        expr: max by (job) (max_over_time(jangada_backup_incomplete_chains[10m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has lost files before they expired. Run jangada backup verify, and look for a lifecycle rule or a clean-up job."
       # A process finds most gaps before its first scrape, so jangada_backup_gaps_total would show no increase.
       - alert: JangadaBackupNewChain
         expr: >-

@@ -53,6 +53,11 @@ tests:
 
       - {series: 'jangada_backup_restorable_chain{job="gap", instance="old"}', values: 1x60 stale}
       - {series: 'jangada_backup_restorable_chain{job="gap", instance="new"}', values: _x110 0 2x9}
+
+      - {series: 'jangada_backup_incomplete_chains{job="clean-up", instance="writer"}', values: 0x60 1x20 0x3 1x35}
+      - {series: 'jangada_backup_incomplete_chains{job="clean-up", instance="standby"}', values: 0x120}
+
+      - {series: 'jangada_backup_incomplete_chains{job="pruned"}', values: 0x120}
     promql_expr_test:
       # All alerts that have fired at any time.
       - expr: count by (job, alertname) (max_over_time(ALERTS{alertstate="firing"}[3h]))
@@ -69,6 +74,12 @@ tests:
           - {labels: '{job="snapshots-fail", alertname="JangadaBackupSnapshotOverdue"}', value: 1}
           - {labels: '{job="snapshots-fail", alertname="JangadaBackupKeepsFailing"}', value: 1}
           - {labels: '{job="gap", alertname="JangadaBackupNewChain"}', value: 1}
+          - {labels: '{job="clean-up", alertname="JangadaBackupLostHistory"}', value: 1}
+      # The writer has just restarted.
+      - expr: count(ALERTS{job="clean-up", alertstate="firing"})
+        eval_time: 84m
+        exp_samples:
+          - {labels: '{}', value: 1}
       # Ten minutes after the last good round.
       - expr: count(ALERTS{alertstate="firing"})
         eval_time: 30m

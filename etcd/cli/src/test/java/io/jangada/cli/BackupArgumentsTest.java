@@ -14,6 +14,8 @@ class BackupArgumentsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             run @/b --keep 7                     | --keep is "7", not a duration of at least 1s
+            run @/b --accept-loss-before 1d      | --accept-loss-before is "1d", not a time between 1970 and now
+            run @/b --accept-loss-before 2999-01-01T00:00:00Z | not a time between 1970 and now
             run @/b --keep 3m                    | --keep is 3m, less than --snapshot-interval 6h
             run @/b --max-lag 0                  | --max-lag is "0"
             run @/b --temp-dir @/none            | none is not a directory

@@ -16,6 +16,7 @@ import io.jangada.remote.internal.retention.Loss;
 import io.jangada.remote.internal.retention.Promises;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -35,16 +36,21 @@ final class Retention {
     /** By chain, in the order of deletion. */
     private final Map<Long, List<FileName>> expired = new TreeMap<>();
     private List<BackupStart> starts = List.of();
+    private Map<Long, Long> cuts = Map.of();
     private long keepMillis;
 
     Retention(Job job) {
         this.job = job;
     }
 
-    /** Drops the plan and its evidence. */
-    void reset() {
-        checked.clear();
+    /** Deletes nothing more until the next {@link #plan}. */
+    void dropPlan() {
         expired.clear();
+    }
+
+    /** Lets the next plan read its snapshots again. */
+    void dropEvidence() {
+        checked.clear();
     }
 
     /** Updates the metrics of a command that stands by. */
@@ -71,7 +77,7 @@ final class Retention {
                 () -> new IOException("chain " + last.getChain() + " has lost its files"));
         keepMillis = job.history().keepMillis(own);
         Expiry expiry = new Expiry(inventory, own, job.nowMillis());
-        Map<Long, Long> cuts = keepMillis == 0
+        cuts = keepMillis == 0
                 ? Map.of()
                 : expiry.cuts(keepMillis,
                         snapshot -> isIntact(requireNonNull(listed.get(snapshot.getChain())),
@@ -104,7 +110,7 @@ final class Retention {
         return isIntact;
     }
 
-    /* The oldest come first: a crash then leaves no gap, and the locks of a bucket expire in this order. */
+    /* The oldest come first, because the locks of a bucket expire in this order. */
     private static List<FileName> filesBefore(Chain chain, long cut) {
         return chain.files().keySet().stream().filter(file -> file.number() < cut)
                 .sorted(Comparator.comparingLong(FileName::number).thenComparing(FileName::kind))
@@ -139,22 +145,35 @@ final class Retention {
         plan(last);
         if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {
             delete();
+            // A killed command may have left half a snapshot.
+            job.files().destination().deleteUnfinished(FileName.folder(last.getChain()));
         }
     }
 
-    /** Deletes the planned files, the oldest chain first. After a failure, the next call retries. */
+    /** Deletes the planned files. A chain with locked files does not hold up the others, and the next call retries it. */
     void delete() throws IOException {
+        List<IOException> failures = new ArrayList<>();
         for (long chain : List.copyOf(expired.keySet())) {
-            List<String> names = requireNonNull(expired.get(chain)).stream().map(FileName::toString)
-                    .toList();
-            if (starts.stream().noneMatch(start -> start.getChain() == chain)) {
-                job.files().destination().deleteUnfinished(FileName.folder(chain));
+            try {
+                deleteFiles(chain, requireNonNull(expired.get(chain)).stream()
+                        .map(FileName::toString).toList());
+                expired.remove(chain);
+            } catch (IOException refused) {
+                failures.add(refused);
             }
-            // A batch can fail in part. A chain's last segment must go last, because it shows whose files are left.
-            job.files().destination().deleteAll(names.subList(0, names.size() - 1));
-            job.files().destination().delete(names.getLast());
-            expired.remove(chain);
-            job.say("deleted the old files of chain " + chain + ": " + names.size());
         }
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+    }
+
+    private void deleteFiles(long chain, List<String> names) throws IOException {
+        if (cuts.getOrDefault(chain, 0L) == Expiry.ALL) {
+            job.files().destination().deleteUnfinished(FileName.folder(chain));
+        }
+        // A batch can fail in part. A chain's last segment must go last, because it shows whose files are left.
+        job.files().destination().deleteAll(names.subList(0, names.size() - 1));
+        job.files().destination().delete(names.getLast());
+        job.say("deleted the old files of chain " + chain + ": " + names.size());
     }
 }

@@ -167,6 +167,7 @@ final class Upkeep implements AutoCloseable {
 
     private void runAsStandby(BackupHeader last) {
         writing = null;
+        retention.dropEvidence();
         if (isCheckDue(last) || (isSnapshotDue(last) && last.getNumber() != checked.getNumber())) {
             attempt(checkPause, "check " + job.files().destination(), () -> {
                 BackupHeader before = newest;
@@ -187,7 +188,7 @@ final class Upkeep implements AutoCloseable {
     }
 
     private void restartRetention() {
-        retention.reset();
+        retention.dropPlan();
         prunePause.reset();
         isRetentionDue = true;
     }
@@ -288,12 +289,18 @@ final class Upkeep implements AutoCloseable {
             }
             BackupManifest stored = job.files().addSnapshot(download.bytes(), manifest);
             newest = stored.getHeader();
+            retention.dropEvidence();
             restartRetention();
             job.status().hasSnapshot(newest);
             job.say("saved a snapshot at revision " + newest.getRevision() + ": "
                     + FileName.of(newest, FileName.Kind.SNAPSHOT) + ", "
                     + GoText.size(stored.getPackedBytes()));
         }
+    }
+
+    /** Blocks until the running job ends. It lets a test drive the rounds in virtual time. */
+    void awaitJob() {
+        Calls.await(running);
     }
 
     /** Ends the running job, and waits until it has removed its unfinished file. */

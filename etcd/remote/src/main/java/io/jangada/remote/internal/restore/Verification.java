@@ -3,6 +3,7 @@ package io.jangada.remote.internal.restore;
 
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import io.jangada.api.internal.BackupStart;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.chain.DamagedFileException;
@@ -11,6 +12,9 @@ import io.jangada.remote.internal.chain.FileName.Kind;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.chain.Span;
 import io.jangada.remote.internal.reader.TempFiles;
+import io.jangada.remote.internal.retention.Inventory;
+import io.jangada.remote.internal.retention.Loss;
+import io.jangada.remote.internal.retention.Promises;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -40,11 +44,15 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
         }
         // Retention may have deleted files meanwhile. A new listing shows which are really missing.
         Catalog catalog = Catalog.of(files, moments, only);
+        Promises promises = promises();
+        List<BackupStart> starts = promises.starts();
         List<String> problems = new ArrayList<>();
+        promises.losses(starts).stream().filter(loss -> only == 0 || loss.chain() == only)
+                .map(Loss::text).forEach(problems::add);
         for (Coverage coverage : catalog.coverages()) {
             damage.getOrDefault(coverage.chain().number(), List.of()).stream()
                     .filter(one -> !one.isMissing()).forEach(coverage.chain()::exclude);
-            problems.addAll(coverage.chain().problems());
+            problems.addAll(problems(coverage.chain(), starts));
             warnOfMissingManifests(coverage.chain());
         }
         Coverage newest = catalog.coverages().getLast();
@@ -55,6 +63,30 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
             problems.add("chain " + newest.chain().number() + " cannot restore its latest moment");
         }
         return new Result(catalog, List.copyOf(problems));
+    }
+
+    /* A listing during retention can combine an old record with new deletions. So only a second listing shows a loss. */
+    private Promises promises() throws IOException {
+        Promises first = new Promises(Inventory.read(files.chains()));
+        return first.losses(first.starts()).isEmpty()
+                ? first
+                : new Promises(Inventory.read(files.chains()));
+    }
+
+    /* The files before the recorded start have expired, or the operator has accepted their loss. */
+    private List<String> problems(Chain chain, List<BackupStart> starts) throws IOException {
+        long first = starts.stream().filter(start -> start.getChain() == chain.number())
+                .mapToLong(BackupStart::getSnapshot).min().orElse(0);
+        List<String> all = chain.problems();
+        if (all.isEmpty() || first == 0) {
+            return all;
+        }
+        Chain kept = files.chain(chain.number(), first);
+        chain.damage().stream().filter(one -> one.file().number() >= first).forEach(kept::exclude);
+        List<String> problems = kept.files().isEmpty() ? all : kept.problems();
+        all.stream().filter(one -> !problems.contains(one)).forEach(
+                one -> files.progress().say("warning: before the retained history, " + one));
+        return problems;
     }
 
     private void readAll(Coverage coverage) throws IOException {

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 /**
  * Decides which chain succeeds which, among the chains of one cluster ID. Immutable.
  *
- * <p>A chain's successor is the next chain that is proved to have the same source. Without one, it is the first chain that began after
- * the last segment. Segment numbers show that order, so clocks do not matter.
+ * <p>A chain's successor began after its last segment, or shared a run of a member with it. The first such chain of the same source wins,
+ * or else the first of all. Segment numbers show the order, so clocks do not matter.
  *
  * <p>A drill's copy has production's cluster ID. At other addresses, it never succeeds production's chains. At the same addresses, it
  * looks like a real restore, but only until production writes another segment.
@@ -40,6 +40,9 @@ public final class Lineage {
             ancestry.putLastSegments(chain.number(), chain.end().getNumber());
             if (Kinship.of(chain.end(), first).isSameSource()) {
                 ancestry.addSameSource(chain.number());
+            }
+            if (Kinship.of(chain.end(), first) == Kinship.SAME_RUN) {
+                ancestry.addSameRun(chain.number());
             }
             for (BackupStart start : bindingStarts(chain)) {
                 starts.put(start.getChain(),
@@ -95,11 +98,15 @@ public final class Lineage {
                 inventory.chain(number).map(chain -> chain.end().getNumber()).orElse(1L),
                 later.stream().mapToLong(next -> ancestry(next).getLastSegmentsOrDefault(number, 0))
                         .max().orElse(0));
-        return later.stream().filter(next -> ancestry(next).getSameSourceList().contains(number))
-                .findFirst()
-                .or(() -> later.stream().filter(next -> next.end().getRetention().hasAncestry()
-                        ? ancestry(next).getLastSegmentsOrDefault(number, 0) == lastSegment
-                        : followsInTime(number, next)).findFirst());
+        List<ChainFacts> candidates = later.stream()
+                .filter(next -> next.end().getRetention().hasAncestry()
+                        ? ancestry(next).getSameRunList().contains(number)
+                                || ancestry(next).getLastSegmentsOrDefault(number, 0) == lastSegment
+                        : followsInTime(number, next))
+                .toList();
+        return candidates.stream()
+                .filter(next -> ancestry(next).getSameSourceList().contains(number)).findFirst()
+                .or(() -> candidates.stream().findFirst());
     }
 
     /* Release 0.5.0 has recorded no ancestry. */

@@ -50,11 +50,8 @@ public record Promises(Inventory inventory) {
                 .forEach(start -> starts.put(start.getChain(), start));
         for (ChainFacts chain : inventory.ofCluster(own.end().getCluster())) {
             long cut = cuts.getOrDefault(chain.number(), 0L);
-            // A gap after the cut is still a loss, so a start that the cut moves must not skip it.
-            boolean isMoved = own.starts().stream().anyMatch(
-                    start -> start.getChain() == chain.number() && start.getSnapshot() < cut);
             chain.snapshots().stream().filter(one -> one.getNumber() >= cut)
-                    .filter(one -> isMoved || chain.complete().contains(one.getNumber()))
+
                     .map(Promises::startAt)
                     .filter(start -> !isLostBefore(start, acceptedMillis)).findFirst()
                     .ifPresent(start -> starts.putIfAbsent(chain.number(),
