@@ -12,6 +12,7 @@ import io.jangada.harness.LoggedProcess;
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.destination.s3.S3Address;
 import io.jangada.remote.internal.destination.s3.S3Destination;
+import io.jangada.remote.internal.destination.s3.S3Encryption;
 import io.jangada.remote.internal.destination.s3.S3Settings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -84,6 +85,9 @@ class BucketRequestsIT {
         "200, <!doctype html>, not valid S3",
         "200, <ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>, not valid S3",
         "404, no such page, the server answers HTTP 404",
+        "307, moved, --s3-region eu-west-3",
+        "400, <Error><Code>AuthorizationHeaderMalformed</Code></Error>, --s3-region eu-west-3",
+        "400, <Error><Code>InvalidArgument</Code></Error>, InvalidArgument",
         "301, <Error><Code>PermanentRedirect</Code></Error>, --s3-region eu-west-3"})
     void wrongServerIsNotAnEmptyBucket(int status, String body, String words) {
         try (Destination destination = open(call -> {
@@ -129,7 +133,8 @@ class BucketRequestsIT {
     void serverThatNeitherReadsNorAnswersFailsTheCall() {
         server.createContext("/", ignored -> {});
         try (Destination destination = new S3Destination(S3Address.parse(URL),
-                new S3Settings(endpoint, "", "", Map.of(), Duration.ofMillis(50)))) {
+                new S3Settings(endpoint, "", "", "", Map.of(), Duration.ofMillis(50)),
+                S3Encryption.BUCKET_DEFAULT, ignored -> {})) {
             assertThatThrownBy(destination::folders).isExactlyInstanceOf(IOException.class)
                     .hasMessageContaining("stalled");
             assertThatThrownBy(
@@ -212,6 +217,10 @@ class BucketRequestsIT {
         "s3://bucket | --s3-cacert=missing.pem | cannot read --s3-cacert missing.pem",
         "s3://bucket | --s3-cacert=pom.xml | not a file of PEM",
         "s3://bucket | --s3-cacert=/dev/null | an empty file",
+        "s3://bucket | --s3-addressing-style=host | not path, virtual or auto",
+        "s3://bucket | --s3-sse=kms | not AES256, aws:kms",
+        "s3://bucket | --s3-kms-key-id=my key | not the ID, ARN or alias",
+        "s3://bucket--use1-az4--x-s3 | --s3-region= | a directory bucket",
         "bucket/p | --s3-region= | but DEST is the directory"})
     void typoGetsOneLineWithoutSecrets(String dest, String flag, String words) {
         Program.Result result = Program.here("backup", "list", dest, "--s3-endpoint=" + endpoint,

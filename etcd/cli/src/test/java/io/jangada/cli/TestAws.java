@@ -7,6 +7,7 @@ import io.jangada.harness.Polling;
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.destination.s3.S3Address;
 import io.jangada.remote.internal.destination.s3.S3Destination;
+import io.jangada.remote.internal.destination.s3.S3Encryption;
 import io.jangada.remote.internal.destination.s3.S3Settings;
 import java.nio.file.Path;
 import java.util.Map;
@@ -51,6 +52,7 @@ final class TestAws implements BeforeEachCallback, AfterEachCallback {
 
     static Destination open(String url, String endpoint, Map<String, String> variables) {
         return new S3Destination(S3Address.parse(url),
-                new S3Settings(endpoint, "", "", variables, Polling.PATIENCE));
+                new S3Settings(endpoint, "", "", "", variables, Polling.PATIENCE),
+                S3Encryption.BUCKET_DEFAULT, ignored -> {});
     }
 }

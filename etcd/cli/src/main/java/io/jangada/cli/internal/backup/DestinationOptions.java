@@ -5,11 +5,13 @@ import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.destination.DirectoryDestination;
 import io.jangada.remote.internal.destination.s3.S3Address;
 import io.jangada.remote.internal.destination.s3.S3Destination;
+import io.jangada.remote.internal.destination.s3.S3Encryption;
 import io.jangada.remote.internal.destination.s3.S3Settings;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,24 +25,35 @@ public final class DestinationOptions {
     private String endpoint = "";
     @Option(names = "--s3-region", paramLabel = "REGION", description = "Bucket region (default: AWS_REGION, the profile's region, or us-east-1).")
     private String region = "";
-    @Option(names = "--s3-cacert", paramLabel = "FILE", description = "CA file for S3 (default: AWS_CA_BUNDLE, or the JDK's CAs).")
+    @Option(names = "--s3-cacert", paramLabel = "FILE", description = "CA file for S3 and STS (default: AWS_CA_BUNDLE, or the JDK's CAs).")
     private String caFile = "";
+    @Option(names = "--s3-addressing-style", paramLabel = "STYLE", description = "path (HOST/BUCKET), virtual (BUCKET.HOST), or auto (default: virtual for AWS, path for other endpoints).")
+    private String addressingStyle = "";
+    @Option(names = "--s3-sse", paramLabel = "ALGORITHM", description = "Server-side encryption of new files: AES256, aws:kms or aws:kms:dsse (default: the bucket's).")
+    private String encryption = "";
+    @Option(names = "--s3-kms-key-id", paramLabel = "KEY", description = "KMS key for new files: an ID, ARN or alias. Implies --s3-sse aws:kms.")
+    private String kmsKeyId = "";
 
     /** Opens an existing destination. The caller closes it. */
     public Destination open(String dest) throws IOException {
+        return open(dest, ignored -> {});
+    }
+
+    private Destination open(String dest, Consumer<String> notices) throws IOException {
         if (dest.startsWith(S3Address.SCHEME)) {
             return new S3Destination(S3Address.parse(dest),
-                    S3Settings.of(endpoint, region, caFile));
+                    S3Settings.of(endpoint, region, caFile, addressingStyle),
+                    S3Encryption.parse(encryption, kmsKeyId), notices);
         }
         return new DirectoryDestination(directory(dest));
     }
 
-    /** The same, but makes a missing directory. A bucket must exist. */
+    /** Opens a destination for writing, and makes a missing directory. A bucket must exist. */
     Destination create(String dest) throws IOException {
         if (!dest.startsWith(S3Address.SCHEME)) {
             DirectoryDestination.makeDirectory(directory(dest));
         }
-        return open(dest);
+        return open(dest, System.out::println);
     }
 
     /* A mistyped URL must not become a local directory. */
@@ -50,7 +63,7 @@ public final class DestinationOptions {
                     "DEST is " + S3Address.quoted(dest)
                             + ", not a directory or s3://BUCKET/PREFIX");
         }
-        if (!(endpoint + region + caFile).isEmpty()) {
+        if (!(endpoint + region + caFile + addressingStyle + encryption + kmsKeyId).isEmpty()) {
             throw CommandFailure.badArguments(
                     "the --s3 flags need s3://BUCKET/PREFIX, but DEST is the directory "
                             + GoText.quoted(dest));

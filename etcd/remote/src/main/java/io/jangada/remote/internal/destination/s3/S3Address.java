@@ -33,6 +33,10 @@ public record S3Address(String bucket, String prefix) {
                     + ", but a bucket's name has 3 to 255 letters, digits, dots or hyphens;"
                     + " a server belongs in --s3-endpoint");
         }
+        if (names.getFirst().endsWith("--x-s3")) {
+            throw CommandFailure.badArguments("DEST is " + quoted(url)
+                    + ", but a directory bucket cannot list files in order; use a general purpose bucket");
+        }
         if (folders.stream().anyMatch(BAD_FOLDER.asMatchPredicate())) {
             throw CommandFailure.badArguments("DEST is " + quoted(url)
                     + ", but a prefix has no \"//\", \"/./\", \"/../\", \"?\" or control character");

@@ -1,61 +1,100 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.destination.s3;
 
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.net.HttpURLConnection;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
-import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.profiles.ProfileFileSupplier;
-import software.amazon.awssdk.utils.SdkAutoCloseable;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.IoUtils;
 
-/** The SDK's usual credentials, with a short reason if there are none. Thread-safe. */
-final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
-    /** This supplier reads a changed file again. */
-    private final DefaultCredentialsProvider usual = DefaultCredentialsProvider.builder()
-            .profileFile(ProfileFileSupplier.defaultSupplier()).build();
-    private final S3Settings settings;
+/**
+ * Gets credentials from one source, and renews them when the store rejects them. Thread-safe: the current session is replaced atomically.
+ *
+ * <p>The SDK's providers renew credentials before they expire. If that fails, a provider hides the failure and keeps returning the old
+ * ones. So a rejection replaces the whole provider: the new one either gets credentials, or throws the source's failure.
+ */
+final class S3Credentials implements AwsCredentialsProvider, ExecutionInterceptor, AutoCloseable {
+    private static final Set<String> REJECTIONS = Set.of("InvalidAccessKeyId", "InvalidToken",
+            "TokenRefreshRequired");
 
-    S3Credentials(S3Settings settings) {
-        this.settings = settings;
+    private final CredentialSource source;
+    private final AtomicReference<Session> current = new AtomicReference<>();
+
+    /** A provider, and the credentials that it returned last. */
+    private record Session(AwsCredentialsProvider provider, AwsCredentials last) {}
+
+    S3Credentials(CredentialSource source) {
+        this.source = source;
     }
 
     @Override
     public AwsCredentials resolveCredentials() {
         try {
-            return usual.resolveCredentials();
-        } catch (SdkClientException ignored) {
-            // Its message has a paragraph for each source. Only the source that the user has configured matters.
-            return from("AWS_WEB_IDENTITY_TOKEN_FILE",
-                    WebIdentityTokenFileCredentialsProvider::create)
-                    .or(() -> from("AWS_PROFILE", ProfileCredentialsProvider::create))
-                    .or(() -> from("AWS_CONTAINER_CREDENTIALS_FULL_URI",
-                            ContainerCredentialsProvider::create))
-                    .or(() -> from("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
-                            ContainerCredentialsProvider::create))
-                    .orElseThrow(() -> SdkClientException.create(
-                            "found no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE"));
+            Session session = current.get();
+            if (session == null) {
+                return beginSession();
+            }
+            AwsCredentials credentials = session.provider().resolveCredentials();
+            if (!credentials.equals(session.last())) {
+                current.compareAndSet(session, new Session(session.provider(), credentials));
+            }
+            return credentials;
+        } catch (RuntimeException failed) {
+            throw source.failure(failed);
         }
     }
 
-    private <P extends AwsCredentialsProvider & SdkAutoCloseable> Optional<AwsCredentials> from(
-            String variable, Supplier<P> source) {
-        return settings.variable(variable).map(ignored -> {
-            try (P provider = source.get()) {
-                return provider.resolveCredentials();
-            } catch (RuntimeException failed) {
-                throw SdkClientException
-                        .create(variable + " gives no credentials: " + S3Errors.reason(failed));
+    /* Threads may race here. With a lock, they would sit through the timeouts of a stalled source one after another. */
+    private AwsCredentials beginSession() {
+        AwsCredentialsProvider provider = source.providers().get();
+        boolean isKept = false;
+        try {
+            AwsCredentials credentials = provider.resolveCredentials();
+            isKept = current.compareAndSet(null, new Session(provider, credentials));
+            return credentials;
+        } finally {
+            if (!isKept) {
+                IoUtils.closeIfCloseable(provider, null);
             }
-        });
+        }
+    }
+
+    /** The SDK calls this after ExpiredToken, and then retries. */
+    @Override
+    public CompletableFuture<Void> invalidate(AwsCredentialsIdentity rejected) {
+        endSessionIf(last -> last.accessKeyId().equals(rejected.accessKeyId()));
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Other stores have other codes for expired credentials. */
+    @Override
+    public void onExecutionFailure(Context.FailedExecution call, ExecutionAttributes ignored) {
+        if (call.exception() instanceof S3Exception refused) {
+            endSessionIf(last -> REJECTIONS.contains(S3Errors.code(refused))
+                    || (refused.statusCode() == HttpURLConnection.HTTP_FORBIDDEN
+                            && last.expirationTime().filter(Instant.now()::isAfter).isPresent()));
+        }
+    }
+
+    private void endSessionIf(Predicate<AwsCredentials> isRejected) {
+        Session session = current.get();
+        if (session != null && isRejected.test(session.last())
+                && current.compareAndSet(session, null)) {
+            IoUtils.closeIfCloseable(session.provider(), null);
+        }
     }
 
     @Override
     public void close() {
-        usual.close();
+        endSessionIf(ignored -> true);
     }
 }

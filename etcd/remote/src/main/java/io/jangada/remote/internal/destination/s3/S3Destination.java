@@ -12,18 +12,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
-import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
-import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
@@ -33,52 +27,37 @@ public final class S3Destination implements Destination {
     private final S3Address address;
     private final Duration stallMax;
     private final S3Client client;
+    private final S3Encryption encryption;
+    private final OverwriteGuard guard;
     /** The keys that this object is creating. */
     private final Multiset<String> creating = ConcurrentHashMultiset.create();
 
     /**
      * Makes no request.
      *
+     * @param notices gets lines for the operator, on any thread
      * @throws CommandFailure if a setting is invalid
      */
-    public S3Destination(S3Address address, S3Settings settings) {
+    public S3Destination(S3Address address, S3Settings settings, S3Encryption encryption,
+            Consumer<String> notices) {
+        this(address, settings, encryption, notices, S3Http.forStore(settings));
+    }
+
+    S3Destination(S3Address address, S3Settings settings, S3Encryption encryption,
+            Consumer<String> notices, SdkHttpClient.Builder<?> http) {
         this.address = address;
+        this.encryption = encryption;
         stallMax = settings.stallMax();
         try {
-            client = client(settings);
+            CredentialSource source = CredentialSource.configured();
+            client = S3Clients.create(settings, source, http);
+            notices.accept("S3 credentials come from " + source.name());
         } catch (SdkClientException | UncheckedIOException | IllegalArgumentException
                 | IllegalStateException invalid) {
             throw CommandFailure.badArguments(
                     "an AWS variable or profile file is invalid: " + S3Errors.reason(invalid));
         }
-    }
-
-    /* Stores other than AWS often lack a DNS name for each bucket, and the newer checksums with their chunked encoding. */
-    private static S3Client client(S3Settings settings) {
-        S3Http.becomeDefault();
-        S3EndpointProvider endpoints = S3EndpointProvider.defaultProvider();
-        S3ClientBuilder builder = S3Client.builder().httpClientBuilder(S3Http.builder(settings))
-                .region(settings.chosenRegion().map(Region::of)
-                        .orElseGet(S3Destination::regionOfProfile))
-                .endpointProvider(call -> endpoints.resolveEndpoint(
-                        call.toBuilder().forcePathStyle(call.endpoint() != null).build()))
-                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .addPlugin(LegacyMd5Plugin.create())
-                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-                .overrideConfiguration(
-                        calls -> calls.retryStrategy(AwsRetryStrategy.standardRetryStrategy()));
-        settings.chosenEndpoint().ifPresent(builder::endpointOverride);
-        return builder.credentialsProvider(new S3Credentials(settings)).build();
-    }
-
-    /* Most other stores accept the default, and AWS answers with the right region. */
-    private static Region regionOfProfile() {
-        try {
-            return new AwsProfileRegionProvider().getRegion();
-        } catch (SdkClientException ignored) {
-            return Region.US_EAST_1;
-        }
+        guard = new OverwriteGuard(client, address, notices);
     }
 
     @Override
@@ -110,7 +89,7 @@ public final class S3Destination implements Destination {
     }
 
     /* The SDK takes any XML for an empty listing, and a page without a token for the last one. Files would then seem lost. */
-    private static ListObjectsV2Response checked(ListObjectsV2Response page) {
+    static ListObjectsV2Response checked(ListObjectsV2Response page) {
         if (page.isTruncated() == null
                 || (page.isTruncated() && page.nextContinuationToken() == null)) {
             throw SdkClientException
@@ -130,11 +109,11 @@ public final class S3Destination implements Destination {
     @Override
     public void create(String name, Destination.Content content) throws IOException {
         String key = address.key(name);
-        S3Upload upload = new S3Upload(client, address, key, stallMax);
+        S3Upload upload = new S3Upload(client, address, key, stallMax, encryption);
         creating.add(key);
         try {
             content.writeTo(upload);
-            upload.finish();
+            upload.finish(guard);
         } finally {
             creating.remove(key);
             upload.abort();

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.destination.s3;
 
+import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import io.jangada.remote.internal.output.TerminalText;
 import io.jangada.server.internal.shared.text.FileErrors;
@@ -29,6 +30,9 @@ final class S3Errors {
     /** Ceph and Backblaze refuse with 403 if a bucket is full. Backblaze says so only in the text. */
     private static final Pattern FULL = Pattern.compile("(?i)Quota ?Exceeded|storage cap exceeded");
 
+    /** Session tokens and JWTs are longer than any word or name that a store's message needs. */
+    private static final Pattern TOKEN = Pattern.compile("[-\\w+/=.]{200,}");
+
     private S3Errors() {}
 
     /**
@@ -46,6 +50,19 @@ final class S3Errors {
                 | IllegalStateException failed) {
             throw new IOException(failure + reason(failed), failed);
         }
+    }
+
+    /** The same for a request without a result. */
+    static void run(String action, S3Address address, Runnable request) throws IOException {
+        call(action, address, () -> {
+            request.run();
+            return true;
+        });
+    }
+
+    /** The store's error code, or an empty text. */
+    static String code(AwsServiceException refused) {
+        return Strings.nullToEmpty(refused.awsErrorDetails().errorCode());
     }
 
     /* These exceptions name no file, or FileErrors would look for it on the disk. A missing bucket and a proxy also answer 404. */
@@ -86,14 +103,20 @@ final class S3Errors {
     }
 
     private static String answer(int status, AwsErrorDetails details) {
+        Optional<String> region = details.sdkHttpResponse()
+                .firstMatchingHeader("x-amz-bucket-region");
+        // AWS sends this header with other errors too.
+        if (region.isPresent() && (status / 100 == 3
+                || "IllegalLocationConstraintException".equals(details.errorCode())
+                || "AuthorizationHeaderMalformed".equals(details.errorCode()))) {
+            return TerminalText.line("it needs --s3-region " + region.get());
+        }
         if (details.errorCode() == null) {
             return "the server answers HTTP " + status;
         }
-        Optional<String> region = details.sdkHttpResponse()
-                .firstMatchingHeader("x-amz-bucket-region")
-                .filter(ignored -> status == HttpURLConnection.HTTP_MOVED_PERM);
-        return TerminalText.line(region.map(name -> "it needs --s3-region " + name).orElseGet(
-                () -> details.errorCode()
-                        + (details.errorMessage() == null ? "" : ": " + details.errorMessage())));
+        return TerminalText.line(details.errorCode()
+                + (details.errorMessage() == null
+                        ? ""
+                        : ": " + TOKEN.matcher(details.errorMessage()).replaceAll("***")));
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param variables the environment; the SDK reads the credentials by itself
  * @param stallMax how long the store may be silent before an attempt fails
  */
-public record S3Settings(String endpoint, String region, String caFile,
+public record S3Settings(String endpoint, String region, String caFile, String addressingStyle,
         Map<String, String> variables, Duration stallMax) {
 
     private static final Duration STALL_MAX = Duration.ofSeconds(20);
@@ -26,8 +26,10 @@ public record S3Settings(String endpoint, String region, String caFile,
     }
 
     /** These flags, and the variables of this process. */
-    public static S3Settings of(String endpoint, String region, String caFile) {
-        return new S3Settings(endpoint, region, caFile, System.getenv(), STALL_MAX);
+    public static S3Settings of(String endpoint, String region, String caFile,
+            String addressingStyle) {
+        return new S3Settings(endpoint, region, caFile, addressingStyle, System.getenv(),
+                STALL_MAX);
     }
 
     /** A text, and the flag or variable that it comes from. */
@@ -70,6 +72,20 @@ public record S3Settings(String endpoint, String region, String caFile,
                     }
                     return value.text();
                 });
+    }
+
+    /** "path", "virtual" or "auto". The profile's style belongs to the endpoint that other AWS tools use, so --s3-endpoint ignores it. */
+    String chosenAddressingStyle() {
+        if (addressingStyle.isEmpty()) {
+            return CredentialSource.activeProfile().filter(ignored -> endpoint.isEmpty())
+                    .flatMap(profile -> profile.property("s3.addressing_style"))
+                    .filter("virtual"::equals).orElse("auto");
+        }
+        if (!addressingStyle.matches("path|virtual|auto")) {
+            throw new Value("--s3-addressing-style", addressingStyle)
+                    .refused("not path, virtual or auto");
+        }
+        return addressingStyle;
     }
 
     Optional<Value> chosenCaFile() {

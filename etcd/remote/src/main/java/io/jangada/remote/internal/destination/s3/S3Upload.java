@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -19,6 +18,7 @@ import software.amazon.awssdk.utils.Md5Utils;
 
 /** Writes one new object, and keeps one part of it in memory. The object appears at {@link #finish}. For one thread. */
 final class S3Upload extends OutputStream {
+    private static final String ACTION = "s3:PutObject";
     /** Some stores demand parts of equal size. */
     private static final int PART_BYTES = 16 << 20;
     /** S3's limit. */
@@ -28,16 +28,19 @@ final class S3Upload extends OutputStream {
     private final S3Address address;
     private final String key;
     private final Duration stallMax;
+    private final S3Encryption encryption;
     private final ByteString.Output buffer = ByteString.newOutput();
     private final List<CompletedPart> parts = new ArrayList<>();
     /** Set while a multipart upload is open. */
     private @Nullable String uploadId;
 
-    S3Upload(S3Client client, S3Address address, String key, Duration stallMax) {
+    S3Upload(S3Client client, S3Address address, String key, Duration stallMax,
+            S3Encryption encryption) {
         this.client = client;
         this.address = address;
         this.key = key;
         this.stallMax = stallMax;
+        this.encryption = encryption;
     }
 
     @Override
@@ -59,18 +62,24 @@ final class S3Upload extends OutputStream {
     }
 
     /** Creates the object, unless its key is taken. */
-    void finish() throws IOException {
+    void finish(OverwriteGuard guard) throws IOException {
         if (uploadId == null) {
             String md5 = md5();
-            put(() -> client
-                    .putObject(request -> request.bucket(address.bucket()).key(key).ifNoneMatch("*")
-                            .contentMD5(md5).overrideConfiguration(timeLimit()), body()));
+            S3Errors.run(ACTION, address, () -> guard.put(key,
+                    options -> client.putObject(request -> request.bucket(address.bucket()).key(key)
+                            .serverSideEncryption(encryption.algorithm())
+                            .ssekmsKeyId(encryption.kmsKeyId())
+                            .contentMD5(md5).overrideConfiguration(
+                                    options.apiCallAttemptTimeout(timeLimit()).build()),
+                            body())));
             return;
         }
         sendPart();
-        put(() -> client.completeMultipartUpload(request -> request.bucket(address.bucket())
-                .key(key)
-                .uploadId(uploadId).ifNoneMatch("*").multipartUpload(all -> all.parts(parts))));
+        S3Errors.run(ACTION, address, () -> guard.complete(key,
+                options -> client.completeMultipartUpload(
+                        request -> request.bucket(address.bucket()).key(key)
+                                .uploadId(uploadId).multipartUpload(all -> all.parts(parts))
+                                .overrideConfiguration(options.build()))));
         uploadId = null;
     }
 
@@ -82,20 +91,23 @@ final class S3Upload extends OutputStream {
         }
         if (uploadId == null) {
             uploadId = put(() -> client
-                    .createMultipartUpload(request -> request.bucket(address.bucket()).key(key)))
+                    .createMultipartUpload(request -> request.bucket(address.bucket()).key(key)
+                            .serverSideEncryption(encryption.algorithm())
+                            .ssekmsKeyId(encryption.kmsKeyId())))
                     .uploadId();
         }
         String md5 = md5();
         String tag = put(() -> client.uploadPart(
                 request -> request.bucket(address.bucket()).key(key).uploadId(uploadId)
-                        .partNumber(number).contentMD5(md5).overrideConfiguration(timeLimit()),
+                        .partNumber(number).contentMD5(md5).overrideConfiguration(
+                                options -> options.apiCallAttemptTimeout(timeLimit())),
                 body())).eTag();
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
         buffer.reset();
     }
 
     private <A> A put(Supplier<A> request) throws IOException {
-        return S3Errors.call("s3:PutObject", address, request);
+        return S3Errors.call(ACTION, address, request);
     }
 
     private String md5() throws IOException {
@@ -108,9 +120,8 @@ final class S3Upload extends OutputStream {
     }
 
     /* A socket has no timeout for writes. So an attempt gets the time of one stall for each MiB. */
-    private AwsRequestOverrideConfiguration timeLimit() {
-        return AwsRequestOverrideConfiguration.builder()
-                .apiCallAttemptTimeout(stallMax.multipliedBy(1L + (buffer.size() >> 20))).build();
+    private Duration timeLimit() {
+        return stallMax.multipliedBy(1L + (buffer.size() >> 20));
     }
 
     /** Aborts an unfinished upload, also on an interrupted thread. */

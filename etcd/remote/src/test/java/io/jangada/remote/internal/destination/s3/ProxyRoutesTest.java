@@ -23,7 +23,7 @@ class ProxyRoutesTest {
         "https://127.0.1.9, '127.0.0.0/24,::/0', http://for-tls.test:1"})
     void requestTakesTheProxyOfItsSchemeUnlessItsHostIsExcepted(URI target, String exceptions,
             String proxy) {
-        ProxyRoutes routes = new ProxyRoutes(new S3Settings("", "", "",
+        ProxyRoutes routes = new ProxyRoutes(new S3Settings("", "", "", "",
                 Map.of("HTTPS_PROXY", "http://for-tls.test:1", "http_proxy", "plain.test:2",
                         "NO_PROXY", exceptions),
                 Duration.ZERO));
