@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -72,6 +73,30 @@ class BucketDestinationIT extends DestinationContract {
     @Override
     long unfinishedCount() {
         return server().unfinishedCount(prefix);
+    }
+
+    @Test
+    void lockedBucketHidesDeletedFilesAndKeepsTheirVersions() throws IOException {
+        server().createLockedBucket("locked");
+        try (Destination destination = TestAws.open("s3://locked", server().url(), Map.of())) {
+            destination.create("a/1", out -> out.write(1));
+            destination.create("a/2", out -> out.write(2));
+
+            destination.deleteAll(List.of("a/1"));
+
+            assertThat(destination.files("a", "")).containsOnlyKeys("2");
+            assertThat(server().versionCount("locked")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void rangeMayBeginAnywhereUpToTheEnd() throws IOException {
+        try (Destination destination = open()) {
+            destination.create("a/1", out -> out.write("abc".getBytes(UTF_8)));
+            for (int offset = 0; offset <= 3; offset++) {
+                assertThat(destination.read("a/1", offset)).hasContent("abc".substring(offset));
+            }
+        }
     }
 
     @Test

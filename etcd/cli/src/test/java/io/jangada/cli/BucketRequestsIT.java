@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.jangada.harness.LoggedProcess;
+import io.jangada.network.tls.TestAuthority;
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.destination.s3.S3Address;
 import io.jangada.remote.internal.destination.s3.S3Destination;
@@ -25,6 +28,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +46,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BucketRequestsIT {
     private static final String URL = "s3://bucket";
     private static final String EMPTY = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
+    private static final String STS_KEYS = """
+            <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+            <AccessKeyId>of-the-role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>
+            <Expiration>2200-01-01T00:00:00Z</Expiration>
+            </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
+            """;
+    private static final String CONTAINER_KEYS = "{\"AccessKeyId\": \"k\", \"SecretAccessKey\": \"s\"}";
 
     private final HttpServer server;
     private final String endpoint;
@@ -168,12 +180,7 @@ class BucketRequestsIT {
                     && new String(call.getRequestBody().readAllBytes(), UTF_8)
                             .contains("WebIdentityToken=good-token");
             answer(call, isRight ? 200 : 403, isRight
-                    ? """
-                            <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
-                            <AccessKeyId>of-the-role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>
-                            <Expiration>2200-01-01T00:00:00Z</Expiration>
-                            </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
-                            """
+                    ? STS_KEYS
                     : "<ErrorResponse><Error><Code>AccessDenied</Code></Error></ErrorResponse>");
         });
         List<String> signatures = new CopyOnWriteArrayList<>();
@@ -199,6 +206,51 @@ class BucketRequestsIT {
             assertThat(signatures).as(program.output()).isNotEmpty()
                     .allMatch(header -> header.contains("Credential=of-the-role/"));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AWS_WEB_IDENTITY_TOKEN_FILE, hidden, NoSuchBucket",
+        "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE, hidden, NoSuchBucket",
+        "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE, hidden|, contains a line break"})
+    void sourceOfCredentialsGetsTheCaAndItsTokenStaysSecret(String variable, String token,
+            String words, @TempDir Path folder) throws Exception {
+        server.createContext("/",
+                call -> answer(call, 404, "<Error><Code>NoSuchBucket</Code></Error>"));
+        TestAuthority authority = new TestAuthority(folder, "private");
+        HttpsServer source = startSourceOfCredentials(authority);
+        String sourceUrl = "https://localhost:" + source.getAddress().getPort();
+        try (LoggedProcess program = TestAws.process(folder.resolve("log"), endpoint)) {
+            program.environment().keySet().removeIf(name -> name.contains("ACCESS_KEY"));
+            program.environment().putAll(Map.of("AWS_ENDPOINT_URL_STS", sourceUrl,
+                    "AWS_CONTAINER_CREDENTIALS_FULL_URI", sourceUrl + "/container",
+                    "AWS_ROLE_ARN", "arn:aws:iam::123456789012:role/backup",
+                    variable, Files.writeString(folder.resolve("token"), token.replace('|', '\n'))
+                            .toString()));
+
+            assertThat(program
+                    .start(List.of(Program.path()),
+                            List.of("backup", "list", URL, "--s3-cacert=" + authority.file()))
+                    .exits(1))
+                    .contains(words).doesNotContain("hidden");
+        } finally {
+            source.stop(0);
+        }
+    }
+
+    private static HttpsServer startSourceOfCredentials(TestAuthority authority) throws Exception {
+        char[] password = "password".toCharArray();
+        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(TestAuthority.keyStore(authority.mutual("source", "localhost"), password),
+                password);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(keys.getKeyManagers(), null, null);
+        var source = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                0);
+        source.setHttpsConfigurator(new HttpsConfigurator(tls));
+        source.createContext("/", call -> answer(call, 200, STS_KEYS));
+        source.createContext("/container", call -> answer(call, 200, CONTAINER_KEYS));
+        source.start();
+        return source;
     }
 
     @ParameterizedTest

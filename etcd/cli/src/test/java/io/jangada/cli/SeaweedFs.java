@@ -107,6 +107,19 @@ final class SeaweedFs implements AutoCloseable {
         return authority.file();
     }
 
+    /** Creates a versioned bucket that locks each object for a day. */
+    void createLockedBucket(String name) {
+        admin.createBucket(request -> request.bucket(name).objectLockEnabledForBucket(true));
+        admin.putObjectLockConfiguration(request -> request.bucket(name)
+                .objectLockConfiguration(lock -> lock.objectLockEnabled("Enabled")
+                        .rule(rule -> rule.defaultRetention(
+                                retention -> retention.mode("COMPLIANCE").days(1)))));
+    }
+
+    int versionCount(String bucket) {
+        return admin.listObjectVersions(request -> request.bucket(bucket)).versions().size();
+    }
+
     int unfinishedCount(String prefix) {
         return admin.listMultipartUploads(request -> request.bucket(BUCKET).prefix(prefix))
                 .uploads().size();

@@ -22,7 +22,8 @@ final class TestAws implements BeforeEachCallback, AfterEachCallback {
 
     private static final Map<String, String> PROPERTIES = Map.of("aws.accessKeyId", KEY,
             "aws.secretAccessKey", SECRET,
-            "aws.disableEc2Metadata", "true", "aws.configFile", "/dev/null",
+            "aws.region", "us-east-1", "aws.disableEc2Metadata", "true", "aws.configFile",
+            "/dev/null",
             "aws.sharedCredentialsFile", "/dev/null");
 
     @Override

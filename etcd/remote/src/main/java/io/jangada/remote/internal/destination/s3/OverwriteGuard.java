@@ -12,7 +12,6 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
-import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -24,8 +23,7 @@ final class OverwriteGuard {
     private static final ExecutionAttribute<Runnable> LOOKUP = new ExecutionAttribute<>(
             "JangadaLookup");
 
-    private final S3Client client;
-    private final S3Address address;
+    private final S3Listing listing;
     private final Consumer<String> notices;
     private final AtomicReference<Support> ofPuts = new AtomicReference<>(Support.UNTESTED);
     /** A store may treat multipart uploads differently. They are rare, so they are never tested. */
@@ -51,9 +49,8 @@ final class OverwriteGuard {
         }
     }
 
-    OverwriteGuard(S3Client client, S3Address address, Consumer<String> notices) {
-        this.client = client;
-        this.address = address;
+    OverwriteGuard(S3Listing listing, Consumer<String> notices) {
+        this.listing = listing;
         this.notices = notices;
     }
 
@@ -120,15 +117,12 @@ final class OverwriteGuard {
         }
     }
 
-    /* A response to HEAD has no error code, so a proxy's 404 would pass for a missing key. */
     private void requireAbsent(String key) {
-        var page = S3Destination.checked(client.listObjectsV2(
-                request -> request.bucket(address.bucket()).prefix(key).delimiter("/").maxKeys(1)));
-        if (page.contents().stream().anyMatch(object -> object.key().equals(key))) {
+        if (listing.contains(key)) {
             throw S3Exception.builder().statusCode(HttpURLConnection.HTTP_PRECON_FAILED)
                     .awsErrorDetails(AwsErrorDetails.builder().errorCode("PreconditionFailed")
                             .errorMessage(key + " exists")
-                            .sdkHttpResponse(page.sdkHttpResponse()).build())
+                            .build())
                     .build();
         }
     }
@@ -137,7 +131,7 @@ final class OverwriteGuard {
         if (!hasWarned.getAndSet(true)) {
             notices.accept("the store " + verb
                     + " conditional writes (If-None-Match); run only one \"backup run\" on "
-                    + address);
+                    + listing.address());
         }
     }
 }

@@ -9,18 +9,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** A prefix in an S3 bucket as the destination. It sets no ACL, so the bucket's policy decides who may read the files. */
 public final class S3Destination implements Destination {
@@ -29,6 +27,8 @@ public final class S3Destination implements Destination {
     private final S3Client client;
     private final S3Encryption encryption;
     private final OverwriteGuard guard;
+    private final S3Listing listing;
+    private final S3Deletion deletion;
     /** The keys that this object is creating. */
     private final Multiset<String> creating = ConcurrentHashMultiset.create();
 
@@ -57,52 +57,56 @@ public final class S3Destination implements Destination {
             throw CommandFailure.badArguments(
                     "an AWS variable or profile file is invalid: " + S3Errors.reason(invalid));
         }
-        guard = new OverwriteGuard(client, address, notices);
+        listing = new S3Listing(client, address);
+        deletion = new S3Deletion(client, address);
+        guard = new OverwriteGuard(listing, notices);
     }
 
     @Override
     public List<String> folders() throws IOException {
-        return list(address.prefix(), "", page -> page.commonPrefixes().stream()
-                .map(folder -> folder.prefix().substring(address.prefix().length(),
-                        folder.prefix().length() - 1)));
+        return listing.folders();
     }
 
     @Override
     public Map<String, Long> files(String folder, String after) throws IOException {
-        String prefix = address.key(folder + "/");
-        Map<String, Long> sizes = new HashMap<>();
-        list(prefix, after,
-                page -> page.contents().stream()
-                        .map(file -> Map.entry(file.key().substring(prefix.length()), file.size())))
-                .forEach(file -> sizes.put(file.getKey(), file.getValue()));
-        sizes.remove(""); // Web consoles mark a folder with such an object.
-        return sizes;
+        return listing.files(folder, after);
     }
 
-    private <A> List<A> list(String prefix, String after,
-            Function<ListObjectsV2Response, Stream<A>> items) throws IOException {
-        return S3Errors.call("s3:ListBucket", address, () -> client
-                .listObjectsV2Paginator(
-                        request -> request.bucket(address.bucket()).prefix(prefix).delimiter("/")
-                                .startAfter(after.isEmpty() ? null : prefix + after))
-                .stream().map(S3Destination::checked).flatMap(items).toList());
-    }
-
-    /* The SDK takes any XML for an empty listing, and a page without a token for the last one. Files would then seem lost. */
-    static ListObjectsV2Response checked(ListObjectsV2Response page) {
-        if (page.isTruncated() == null
-                || (page.isTruncated() && page.nextContinuationToken() == null)) {
-            throw SdkClientException
-                    .create(S3Errors.NOT_S3);
-        }
-        return page;
+    @Override
+    public Page page(String folder, String after) throws IOException {
+        return listing.page(folder, after);
     }
 
     @Override
     public InputStream read(String name) throws IOException {
-        return new S3Download(S3Errors.call("s3:GetObject", address,
-                () -> client.getObject(
-                        request -> request.bucket(address.bucket()).key(address.key(name)))),
+        return download(name, null);
+    }
+
+    @Override
+    public InputStream read(String name, long offsetBytes) throws IOException {
+        if (offsetBytes == 0) {
+            return read(name);
+        }
+        try {
+            S3Download rest = download(name, "bytes=" + offsetBytes + "-");
+            if (rest.isRestFrom(offsetBytes)) {
+                return rest;
+            }
+            rest.close();
+        } catch (IOException failed) {
+            if (!(failed.getCause() instanceof S3Exception refused
+                    && S3Errors.code(refused).equals("InvalidRange"))) {
+                throw failed;
+            }
+        }
+        // The store ignores ranges, or no bytes are left.
+        return Destination.super.read(name, offsetBytes);
+    }
+
+    private S3Download download(String name, @Nullable String range) throws IOException {
+        return new S3Download(S3Errors.call(S3Errors.READ, address,
+                () -> client.getObject(request -> request.bucket(address.bucket())
+                        .key(address.key(name)).range(range))),
                 address + "/" + name);
     }
 
@@ -122,11 +126,12 @@ public final class S3Destination implements Destination {
 
     @Override
     public void delete(String name) throws IOException {
-        new S3Deletion(client, address).delete(address.key(name));
+        deletion.delete(address.key(name));
     }
 
+    @Override
     public void deleteAll(List<String> names) throws IOException {
-        new S3Deletion(client, address).deleteAll(names.stream().map(address::key).toList());
+        deletion.deleteAll(names.stream().map(address::key).toList());
     }
 
     @Override

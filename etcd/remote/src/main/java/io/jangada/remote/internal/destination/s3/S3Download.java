@@ -23,6 +23,13 @@ final class S3Download extends InputStream {
         leftBytes = in.response().contentLength();
     }
 
+    /** Whether the unread bytes reach from this offset to the end of the object. */
+    boolean isRestFrom(long offsetBytes) {
+        long sizeBytes = offsetBytes + leftBytes;
+        return ("bytes " + offsetBytes + "-" + (sizeBytes - 1) + "/" + sizeBytes)
+                .equals(in.response().contentRange());
+    }
+
     @Override
     public int read() throws IOException {
         byte[] one = new byte[1];

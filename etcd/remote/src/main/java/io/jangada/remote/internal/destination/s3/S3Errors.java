@@ -3,6 +3,8 @@ package io.jangada.remote.internal.destination.s3;
 
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
+import io.jangada.remote.internal.destination.DestinationFullException;
+import io.jangada.remote.internal.destination.UnreadableFileException;
 import io.jangada.remote.internal.output.TerminalText;
 import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
@@ -25,8 +27,13 @@ import software.amazon.awssdk.core.exception.SdkException;
 
 /** Turns the SDK's failures into those of a destination. A message has no request ID, so a lasting failure is reported once. */
 final class S3Errors {
+    static final String READ = "s3:GetObject";
     static final String NOT_S3 = "the response is not valid S3 (see --s3-endpoint)";
 
+    private static final int HTTP_INSUFFICIENT_STORAGE = 507;
+    /** Other KMS errors, such as throttling, are transient. */
+    private static final Pattern UNUSABLE_KEY = Pattern
+            .compile("KMS\\.(Disabled|NotFound|KMSInvalidState|AccessDenied)Exception");
     /** Ceph and Backblaze refuse with 403 if a bucket is full. Backblaze says so only in the text. */
     private static final Pattern FULL = Pattern.compile("(?i)Quota ?Exceeded|storage cap exceeded");
 
@@ -45,7 +52,7 @@ final class S3Errors {
         try {
             return request.get();
         } catch (AwsServiceException refused) {
-            throw refusal(refused, failure + reason(refused));
+            throw refusal(action, refused, failure + reason(refused));
         } catch (SdkException | UncheckedIOException | IllegalArgumentException
                 | IllegalStateException failed) {
             throw new IOException(failure + reason(failed), failed);
@@ -66,12 +73,21 @@ final class S3Errors {
     }
 
     /* These exceptions name no file, or FileErrors would look for it on the disk. A missing bucket and a proxy also answer 404. */
-    private static IOException refusal(AwsServiceException refused, String message) {
-        if ("NoSuchKey".equals(refused.awsErrorDetails().errorCode())) {
+    private static IOException refusal(String action, AwsServiceException refused, String message) {
+        String code = code(refused);
+        if (code.equals("NoSuchKey")) {
             return new NoSuchFileException(null, null, message);
         }
-        if (FULL.matcher(reason(refused)).find()) {
-            return new IOException(message, refused);
+        if (code.equals("InvalidObjectState")) {
+            return UnreadableFileException.archived(message);
+        }
+        if (action.equals(READ)
+                && (code.equals("AccessDenied") || UNUSABLE_KEY.matcher(code).matches())) {
+            return UnreadableFileException.denied(message);
+        }
+        if (refused.statusCode() == HTTP_INSUFFICIENT_STORAGE
+                || FULL.matcher(reason(refused)).find()) {
+            return new DestinationFullException(message, refused);
         }
         return switch (refused.statusCode()) {
             case HttpURLConnection.HTTP_PRECON_FAILED ->
@@ -103,8 +119,8 @@ final class S3Errors {
     }
 
     private static String answer(int status, AwsErrorDetails details) {
-        Optional<String> region = details.sdkHttpResponse()
-                .firstMatchingHeader("x-amz-bucket-region");
+        Optional<String> region = Optional.ofNullable(details.sdkHttpResponse())
+                .flatMap(response -> response.firstMatchingHeader("x-amz-bucket-region"));
         // AWS sends this header with other errors too.
         if (region.isPresent() && (status / 100 == 3
                 || "IllegalLocationConstraintException".equals(details.errorCode())

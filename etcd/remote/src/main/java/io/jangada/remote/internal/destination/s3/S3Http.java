@@ -12,7 +12,7 @@ import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 
 /** Configures the SDK's HTTP clients: timeouts, proxies and CAs. Public only because the SDK creates an instance. */
 public final class S3Http implements SdkHttpService {
-    /** A restore reads up to 64 files at once, beside its snapshot and listings. */
+    /** A restore reads dozens of files at once, beside its snapshot and listings. */
     private static final int CONNECTIONS_MAX = 128;
 
     private static final String CA_PROPERTY = "jangada.s3.cacert";

@@ -78,7 +78,10 @@ public final class RecordingHttp
                 Response response = Objects.requireNonNull(SCRIPT.get())
                         .apply(new Request(request.httpRequest(), new String(body, UTF_8)));
                 return HttpExecuteResponse.builder()
-                        .response(SdkHttpResponse.builder().statusCode(response.status()).build())
+                        .response(SdkHttpResponse.builder().statusCode(response.status())
+                                .putHeader("Content-Length",
+                                        Integer.toString(response.body().length()))
+                                .build())
                         .responseBody(AbortableInputStream
                                 .create(new ByteArrayInputStream(response.body().getBytes(UTF_8))))
                         .build();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.remote.internal.destination.Destination;
+import io.jangada.remote.internal.destination.DestinationFullException;
+import io.jangada.remote.internal.destination.UnreadableFileException;
 import io.jangada.remote.internal.destination.s3.RecordingHttp.Request;
 import io.jangada.remote.internal.destination.s3.RecordingHttp.Response;
 import java.io.IOException;
@@ -175,14 +177,56 @@ class S3DestinationTest {
         assertThat(cloud.storeRequests).hasSize(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"403, InvalidObjectState, archived", "403, AccessDenied, denied",
+        "400, KMS.DisabledException, denied",
+        "403, InvalidAccessKeyId, other", "400, KMS.ThrottlingException, other"})
+    void onlyALastingRefusalOfOneFileMakesItUnreadable(int status, String code, String kind) {
+        cloud.store = ignored -> Response.error(status, code);
+
+        assertThatThrownBy(() -> cloud.open().read("a/1")).hasMessageContaining(code)
+                .extracting(failure -> switch (failure) {
+                    case UnreadableFileException file -> file.isArchived() ? "archived" : "denied";
+                    default -> "other";
+                }).isEqualTo(kind);
+    }
+
     @Test
-    void fullBucketIsNotALackOfPermission() {
+    void downloadResumesEvenIfTheStoreIgnoresTheRange() throws IOException {
+        cloud.store = ignored -> new Response(200, "abcde");
+
+        assertThat(cloud.open().read("a/1", 2)).hasContent("cde");
+        assertThat(cloud.storeRequests.getFirst().header("Range")).isEqualTo("bytes=2-");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a/1 a/2, 2, false", "a/4 a/1, 3, true", "a/, 1, true"})
+    void pageEndsOnlyWhereTheCallerCanContinue(String firstKeys, int count, boolean isLast)
+            throws IOException {
+        String first = Response.listing(firstKeys.split(" ", 0)).body()
+                .replace("false</IsTruncated>",
+                        "true</IsTruncated><NextContinuationToken>t</NextContinuationToken>");
+        cloud.store = request -> request.has("continuation-token")
+                ? Response.listing("a/3")
+                : new Response(200, first);
+
+        Destination.Page page = cloud.open().page("a", "");
+
+        assertThat(page.sizes()).hasSize(count);
+        assertThat(page.isLast()).isEqualTo(isLast);
+        assertThat(cloud.storeRequests).hasSize(isLast ? 3 : 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"403, QuotaExceeded", "400, XMinioAdminBucketQuotaExceeded",
+        "507, XMinioStorageFull"})
+    void fullBucketIsNotALackOfPermission(int status, String code) {
         cloud.store = request -> request.method().equals("GET")
                 ? Response.listing()
-                : Response.error(403, "QuotaExceeded");
+                : Response.error(status, code);
 
         assertThatThrownBy(() -> cloud.open().create("a/1", SMALL))
-                .isNotInstanceOf(AccessDeniedException.class).hasMessageContaining("QuotaExceeded");
+                .isInstanceOf(DestinationFullException.class).hasMessageContaining(code);
     }
 
     @Test
