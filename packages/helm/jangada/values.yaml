@@ -71,10 +71,17 @@ s3:
   # The URL of a store other than Amazon's.
   endpoint: ""
   region: ""
+  # Set this to virtual if the store needs the bucket in the host name.
+  addressingStyle: ""
+  # Server-side encryption, if the bucket's default is not enough: AES256, aws:kms or aws:kms:dsse. A key implies aws:kms.
+  sse: ""
+  kmsKeyId: ""
   # A secret whose keys become variables: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   credentialsSecret: ""
   # Or a service account of yours, to whose pods your platform gives credentials.
   serviceAccountName: ""
+  # The URL that exchanges the service account's token for keys. If empty, the token goes to Amazon's STS.
+  stsEndpoint: ""
   # A secret with ca.crt, if a private CA has signed the store's certificate.
   caSecret: ""
 

@@ -21,6 +21,18 @@ envFrom:
 {{- with .region }}
 - {name: JANGADA_S3_REGION, value: {{ quote . }}}
 {{- end }}
+{{- with .addressingStyle }}
+- {name: JANGADA_S3_ADDRESSING_STYLE, value: {{ quote . }}}
+{{- end }}
+{{- with .sse }}
+- {name: JANGADA_S3_SSE, value: {{ quote . }}}
+{{- end }}
+{{- with .kmsKeyId }}
+- {name: JANGADA_S3_KMS_KEY_ID, value: {{ quote . }}}
+{{- end }}
+{{- with .stsEndpoint }}
+- {name: AWS_ENDPOINT_URL_STS, value: {{ quote . }}}
+{{- end }}
 {{- if .caSecret }}
 - {name: JANGADA_S3_CACERT, value: /etc/jangada/s3/ca.crt}
 {{- end }}

@@ -88,6 +88,8 @@ class ChartIT {
     void theContinuousBackupReachesAllMembersAndS3AndIsNoMember() throws Exception {
         String yaml = Chart.yaml("tls.clientSecret=c", "continuousBackup.s3Url=s3://b/p",
                 "continuousBackup.flags={--keep=30d}", "s3.endpoint=https://store", "s3.region=r",
+                "s3.addressingStyle=virtual", "s3.sse=aws:kms", "s3.kmsKeyId=k",
+                "s3.stsEndpoint=https://sts",
                 "s3.caSecret=ca", "s3.credentialsSecret=keys", "s3.serviceAccountName=account");
         var template = requireNonNull(Chart.first(V1Deployment.class, yaml).getSpec())
                 .getTemplate();
@@ -102,6 +104,8 @@ class ChartIT {
                 "ETCDCTL_ENDPOINTS=https://jangada-0.%1$s,https://jangada-1.%1$s,https://jangada-2.%1$s"
                         .formatted("jangada-members.default.svc.cluster.local:2379"),
                 "JANGADA_S3_ENDPOINT=https://store", "JANGADA_S3_REGION=r",
+                "JANGADA_S3_ADDRESSING_STYLE=virtual", "JANGADA_S3_SSE=aws:kms",
+                "JANGADA_S3_KMS_KEY_ID=k", "AWS_ENDPOINT_URL_STS=https://sts",
                 "JANGADA_S3_CACERT=/etc/jangada/s3/ca.crt");
         assertThat(container.getEnvFrom()).extracting("secretRef.name").containsExactly("keys");
         assertThat(pod.getServiceAccountName()).isEqualTo("account");
