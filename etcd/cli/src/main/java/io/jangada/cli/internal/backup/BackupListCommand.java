@@ -6,7 +6,6 @@ import io.jangada.cli.print.Printer;
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.restore.Catalog;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -32,9 +32,14 @@ final class BackupVerifyCommand implements Callable<Integer> {
             if (!result.problems().isEmpty()) {
                 throw CommandFailure.error("the backup is not intact:", result.problems());
             }
-            BackupHeader end = coverages.getLast().spans().getLast().end();
-            System.out.println("the backup is intact, and ends at revision " + end.getRevision()
-                    + ", " + backup.moments().text(end.getTimeMillis()));
+            List<Coverage> latest = result.catalog().latest();
+            for (Coverage coverage : latest) {
+                BackupHeader end = coverage.spans().getLast().end();
+                System.out.println("the backup is intact, and "
+                        + (latest.size() > 1 ? "chain " + end.getChain() + " " : "")
+                        + "ends at revision " + end.getRevision()
+                        + ", " + backup.moments().text(end.getTimeMillis()));
+            }
         } catch (IOException | UncheckedIOException failed) {
             throw tempDir.explain(failed);
         }

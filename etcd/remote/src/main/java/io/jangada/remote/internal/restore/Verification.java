@@ -10,6 +10,7 @@ import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.FileName.Kind;
 import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.chain.SegmentReader;
 import io.jangada.remote.internal.chain.Span;
 import io.jangada.remote.internal.reader.TempFiles;
 import io.jangada.remote.internal.retention.Inventory;
@@ -55,12 +56,15 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
             problems.addAll(problems(coverage.chain(), starts));
             warnOfMissingManifests(coverage.chain());
         }
-        Coverage newest = catalog.coverages().getLast();
-        Optional<Span> span = newest.spanOf(new Moment.Latest());
-        if (span.isPresent()) {
-            tryToRestore(newest.chain(), span.get());
-        } else {
-            problems.add("chain " + newest.chain().number() + " cannot restore its latest moment");
+        catalog.warnIfAmbiguous();
+        for (Coverage newest : catalog.latest()) {
+            Optional<Span> span = newest.spanOf(new Moment.Latest());
+            if (span.isPresent()) {
+                tryToRestore(newest.chain(), span.get());
+            } else {
+                problems.add(
+                        "chain " + newest.chain().number() + " cannot restore its latest moment");
+            }
         }
         return new Result(catalog, List.copyOf(problems));
     }
@@ -100,18 +104,22 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
         LongConsumer meter = files.progress()
                 .meter("reading the segments of chain " + chain.number());
         Segment.Link last = null;
-        for (long number : chain.numbers(Kind.SEGMENT)) {
-            try {
-                Segment segment = files.segment(new FileName(chain.number(), number, Kind.SEGMENT));
-                if (last != null && last.next().number() == number) {
-                    segment.requireAfter(last.sha256());
+        List<Long> numbers = List.copyOf(chain.numbers(Kind.SEGMENT));
+        try (SegmentReader reader = chain.read(numbers)) {
+            for (long number : numbers) {
+                try {
+                    Segment segment = reader.next();
+                    if (last != null && last.next().number() == number) {
+                        segment.requireAfter(last.sha256());
+                    }
+                    segment.requireAfter(
+                            beforeSnapshots.getOrDefault(number - 1,
+                                    segment.header().getPrevious()));
+                    last = segment.link();
+                    meter.accept(segment.packed().size());
+                } catch (DamagedFileException damaged) {
+                    chain.exclude(damaged);
                 }
-                segment.requireAfter(
-                        beforeSnapshots.getOrDefault(number - 1, segment.header().getPrevious()));
-                last = segment.link();
-                meter.accept(segment.packed().size());
-            } catch (DamagedFileException damaged) {
-                chain.exclude(damaged);
             }
         }
     }

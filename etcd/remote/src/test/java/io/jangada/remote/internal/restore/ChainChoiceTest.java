@@ -10,6 +10,7 @@ import io.jangada.remote.internal.destination.UnreadableFileException;
 import io.jangada.remote.internal.restore.MadeUpBackup.Writer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -102,6 +103,19 @@ class ChainChoiceTest {
         Writer restarted = production.fork().with(source("production", 6)).bump(10).begin();
 
         assertThat(backup.restore(LATEST)).isEqualTo(restarted.end());
+    }
+
+    @Test
+    void verifyChecksEachChainThatMayBeTheLatest(@TempDir Path tempDir) throws IOException {
+        production.fork().append(1, 1);
+        production.append(2, 1);
+        backup.store.objects.keySet().removeIf(name -> !name.contains("segment"));
+
+        assertThat(new Verification(backup.files, new Moments(Clock.systemUTC()), tempDir).run(0)
+                .problems())
+                .contains("chain 1 cannot restore its latest moment",
+                        "chain 2 cannot restore its latest moment");
+        assertThat(backup.lines).anyMatch(line -> line.contains("needs --chain"));
     }
 
     @Test
