@@ -32,7 +32,12 @@ final class ControlPlane implements AutoCloseable {
 
     void start() throws IOException, InterruptedException {
         startWithoutControllers();
-        start("kube-controller-manager", configFlag(), "--controllers=" + CONTROLLERS,
+        startControllers(CONTROLLERS);
+    }
+
+    /** Commas separate the {@code names}. Close the result to stop the controllers early. */
+    Member startControllers(String names) throws IOException {
+        return start("kube-controller-manager", configFlag(), "--controllers=" + names,
                 "--leader-elect=false", "--secure-port=0");
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the shell blocks of docs/server/backups.md in their order, on free ports. */
+/** Runs the shell blocks of docs/server/backups.md in their order, and the first two of undo.md, on free ports. */
 @Tag("thorough")
 @Tag("backups")
 class BackupsPageIT {
@@ -25,8 +25,8 @@ class BackupsPageIT {
         List<Integer> ports = FreePorts.reserve(2);
         String page = Files.readString(Path.of("../../docs/server/backups.md"))
                 .replace(":12379", ":" + ports.getFirst()).replace(":12380", ":" + ports.getLast());
-        Iterator<String> blocks = Pattern.compile("(?s)```sh\n(.*?)```").matcher(page).results()
-                .map(block -> block.group(1)).iterator();
+        Iterator<String> blocks = blocks(page);
+        Iterator<String> undo = blocks(Files.readString(Path.of("../../docs/server/undo.md")));
         try (ServerHere cluster = new ServerHere(folder.resolve("cluster"));
                 LoggedProcess backup = terminal(folder, "backup", cluster);
                 LoggedProcess trial = terminal(folder, "trial", cluster);
@@ -39,7 +39,7 @@ class BackupsPageIT {
             type(trial, before + blocks.next()).says("reached revision 2").awaitReady();
             assertThat(type(shell, blocks.next()).exits(0)).contains("hello");
 
-            assertThat(type(shell, before + blocks.next()).exits(0))
+            assertThat(type(shell, before + undo.next() + undo.next()).exits(0))
                     .contains("revision 3 deleted 1 key", "put back 1 key");
             assertThat(cluster.output("get", "/trial/greeting")).contains("hello");
 
@@ -48,6 +48,11 @@ class BackupsPageIT {
                     .exitCode()).isZero();
             assertThat(blocks).isExhausted();
         }
+    }
+
+    private static Iterator<String> blocks(String page) {
+        return Pattern.compile("(?s)```sh\n(.*?)```").matcher(page).results()
+                .map(block -> block.group(1)).iterator();
     }
 
     private static LoggedProcess terminal(Path folder, String name, ServerHere cluster) {

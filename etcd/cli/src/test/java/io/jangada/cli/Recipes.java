@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class Recipes {
     private static final List<String> OPERATING_PAGES = List.of("server/installing",
             "server/running", "server/sizing", "server/monitoring", "server/slow-requests",
-            "server/backups", "server/disasters", "reference/ports");
+            "server/backups", "server/undo", "server/disasters", "reference/ports");
     private static final Pattern HEADING = Pattern.compile("(?m)^(?=#+ )");
     private static final Pattern BLOCK = Pattern.compile("(?s)```\\w*\n(.*?)```");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -50,7 +50,7 @@ final class Recipes {
         }
     }
 
-    /** The blocks that are marked {@code sh} are left to MovingPageIT and BackupsPageIT. */
+    /** The blocks that are marked {@code sh} are left to MovingPageIT, BackupsPageIT and UndoKubernetesIT. */
     static Recipes ofOperatingPages() throws IOException {
         StringBuilder text = new StringBuilder();
         for (String page : OPERATING_PAGES) {
