@@ -3,7 +3,6 @@ package io.jangada.cli.internal.backup;
 
 import io.jangada.remote.internal.backup.BackupSettings;
 import io.jangada.remote.internal.backup.BackupStatus;
-import io.jangada.remote.internal.chain.Chain;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

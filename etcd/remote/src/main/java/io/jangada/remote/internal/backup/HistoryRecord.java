@@ -4,15 +4,14 @@ package io.jangada.remote.internal.backup;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupStart;
 import io.jangada.remote.internal.chain.Chain;
-import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.retention.ChainFacts;
 import io.jangada.remote.internal.retention.Inventory;
 import io.jangada.remote.internal.retention.Lineage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Decides which retention record this command writes into its segments. Thread-safe: one lock. */
 final class HistoryRecord {
@@ -57,12 +56,14 @@ final class HistoryRecord {
             return 0;
         }
         if (hasStoodBy && wanted < recorded) {
-            notice("keeping " + text(recorded) + " as DEST records, not " + text(wanted)
+            notice("keeping " + Coverage.periodText(recorded) + " as DEST records, not "
+                    + Coverage.periodText(wanted)
                     + ": a command that stood by never shortens the retention. To shorten it, stop all commands and start one with --keep");
             return recorded;
         }
         if (chain.hasPeriod() && wanted != recorded) {
-            notice("changing the retention period from " + text(recorded) + " to " + text(wanted));
+            notice("changing the retention period from " + Coverage.periodText(recorded) + " to "
+                    + Coverage.periodText(wanted));
         }
         return wanted;
     }
@@ -89,13 +90,5 @@ final class HistoryRecord {
             lastNotice = line;
             progress.say(line);
         }
-    }
-
-    /** A period as {@code --keep} accepts it. */
-    static String text(long millis) {
-        Duration period = Duration.ofMillis(millis);
-        return period.equals(Duration.ofDays(period.toDays()))
-                ? period.toDays() + "d"
-                : GoText.duration(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 }

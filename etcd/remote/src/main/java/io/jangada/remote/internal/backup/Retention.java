@@ -9,6 +9,7 @@ import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.FileName.Kind;
+import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.retention.ChainFacts;
 import io.jangada.remote.internal.retention.Expiry;
 import io.jangada.remote.internal.retention.Inventory;
@@ -128,7 +129,7 @@ final class Retention {
                 (chain, reason) -> job.say("keeping chain " + chain + ", because " + reason));
         expiry.periodsMillis(keepMillis).forEach((chain, millis) -> {
             if (keepMillis > 0 && millis > keepMillis) {
-                job.say("keeping chain " + chain + " for " + HistoryRecord.text(millis)
+                job.say("keeping chain " + chain + " for " + Coverage.periodText(millis)
                         + ", because it may have another source");
             }
         });

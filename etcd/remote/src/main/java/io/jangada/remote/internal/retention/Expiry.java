@@ -2,7 +2,9 @@
 package io.jangada.remote.internal.retention;
 
 import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.BackupRetention;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides which files the writer of one chain may delete. Immutable.
+ * Decides which files the writer of one chain may delete. For one thread.
  *
  * <ul>
  * <li>The writer prunes its own chain, and the chains that it succeeds by the {@link Lineage}.
@@ -28,6 +30,7 @@ public final class Expiry {
     private final Inventory inventory;
     private final ChainFacts own;
     private final long nowMillis;
+    private final Lineage lineage;
 
     /** Tells whether a snapshot is intact. Each call may cost a download. */
     public interface SnapshotCheck {
@@ -38,6 +41,7 @@ public final class Expiry {
         this.inventory = inventory;
         this.own = own;
         this.nowMillis = nowMillis;
+        lineage = new Lineage(inventory, own.end().getCluster());
     }
 
     /** For each chain with expired files: the number before which all files may go, or {@link #ALL}. */
@@ -45,7 +49,7 @@ public final class Expiry {
         Map<Long, Long> cuts = new TreeMap<>();
         for (Map.Entry<Long, Long> period : periodsMillis(keepMillis).entrySet()) {
             ChainFacts chain = inventory.chain(period.getKey()).orElseThrow();
-            if (isOld(chain.end(), period.getValue())
+            if (isOld(chain.end(), period.getValue()) && !hasKeptPredecessor(chain, cuts)
                     && newestIntact(own.snapshots(), check).isPresent()) {
                 cuts.put(chain.number(), ALL);
             } else {
@@ -59,9 +63,16 @@ public final class Expiry {
         return cuts;
     }
 
+    /* Without its successor, that chain could pass to a drill's copy. */
+    private boolean hasKeptPredecessor(ChainFacts chain, Map<Long, Long> cuts) {
+        return inventory.ofCluster(own.end().getCluster()).stream().map(ChainFacts::number)
+                .filter(number -> number < chain.number() && cuts.getOrDefault(number, 0L) != ALL)
+                .flatMap(number -> lineage.successor(number).stream())
+                .anyMatch(next -> next.number() == chain.number());
+    }
+
     /** The retention period of each chain that the writer may prune now. */
     public Map<Long, Long> periodsMillis(long keepMillis) {
-        Lineage lineage = new Lineage(inventory, own.end().getCluster());
         Map<Long, Long> periods = new TreeMap<>(Map.of(own.number(), keepMillis));
         for (ChainFacts chain : inventory.ofCluster(own.end().getCluster()).reversed()) {
             lineage.successor(chain.number()).ifPresent(next -> {
@@ -86,8 +97,23 @@ public final class Expiry {
     }
 
     private boolean isOld(BackupHeader moment, long periodMillis) {
-        return own.end().getRecordedMillis() - moment.getRecordedMillis() > periodMillis
+        return recordedMillisSince(moment) > periodMillis
                 && nowMillis - moment.getTimeMillis() > periodMillis;
+    }
+
+    /* Chains that ran side by side have different counts, so this adds up the time within each successor. */
+    private long recordedMillisSince(BackupHeader moment) {
+        ChainFacts chain = inventory.chain(moment.getChain()).orElseThrow();
+        long millis = chain.end().getRecordedMillis() - moment.getRecordedMillis();
+        while (chain.number() < own.number()) {
+            ChainFacts next = lineage.successor(chain.number()).orElseThrow();
+            BackupRetention record = next.end().getRetention();
+            millis += next.end().getRecordedMillis() - (record.hasAncestry()
+                    ? record.getAncestry().getRecordedMillis()
+                    : chain.end().getRecordedMillis());
+            chain = next;
+        }
+        return millis;
     }
 
     private static Optional<BackupHeader> newestIntact(List<BackupHeader> snapshots,

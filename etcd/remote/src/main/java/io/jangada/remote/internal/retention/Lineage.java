@@ -5,15 +5,15 @@ import io.jangada.api.internal.BackupAncestry;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupRetention;
 import io.jangada.api.internal.BackupStart;
-import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.identity.Kinship;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides which chain succeeds which, among the chains of one cluster ID. Immutable.
+ * Decides which chain succeeds which, among the chains of one cluster ID. For one thread.
  *
  * <p>A chain's successor began after its last segment, or shared a run of a member with it. The first such chain of the same source wins,
  * or else the first of all. Segment numbers show the order, so clocks do not matter.
@@ -24,6 +24,7 @@ import java.util.TreeMap;
 public final class Lineage {
     private final Inventory inventory;
     private final List<ChainFacts> chains;
+    private final Map<Long, Optional<ChainFacts>> successors = new HashMap<>();
 
     public Lineage(Inventory inventory, long cluster) {
         this.inventory = inventory;
@@ -32,7 +33,8 @@ public final class Lineage {
 
     /** The record with which the chain of {@code first} begins. The inventory must not have that chain yet. */
     public BackupRetention inheritedBy(BackupHeader first) {
-        BackupAncestry.Builder ancestry = BackupAncestry.newBuilder();
+        BackupAncestry.Builder ancestry = BackupAncestry.newBuilder()
+                .setRecordedMillis(first.getRecordedMillis());
         Map<Long, BackupStart> starts = new TreeMap<>();
         List<ChainFacts> related = chains.stream()
                 .filter(chain -> Kinship.of(chain.end(), first) != Kinship.OTHER).toList();
@@ -61,10 +63,15 @@ public final class Lineage {
     }
 
     /* Without proof, any chain may be production's, so the longest period applies. */
-    private static long inheritedKeepMillis(List<ChainFacts> chains, List<Long> sameSource) {
-        List<ChainFacts> candidates = chains.stream().filter(chain -> sameSource.isEmpty()
-                ? chains.stream().noneMatch(next -> hasSameSource(chain, next))
-                : chain.number() == sameSource.getLast()).toList();
+    private long inheritedKeepMillis(List<ChainFacts> earlier, List<Long> sameSource) {
+        List<ChainFacts> closest = earlier.stream()
+                .filter(chain -> sameSource.isEmpty() || sameSource.contains(chain.number()))
+                .toList();
+        List<ChainFacts> candidates = closest.stream()
+                .filter(chain -> successor(chain.number())
+                        .filter(next -> closest.contains(next) && hasSameSource(chain, next))
+                        .isEmpty())
+                .toList();
         return candidates.stream()
                 .allMatch(chain -> chain.end().getRetention().getKeepMillis() == 0)
                         ? 0
@@ -93,6 +100,10 @@ public final class Lineage {
 
     /** The records of later chains can also name the successor of a chain that no longer exists. */
     Optional<ChainFacts> successor(long number) {
+        return successors.computeIfAbsent(number, this::findSuccessor);
+    }
+
+    private Optional<ChainFacts> findSuccessor(long number) {
         List<ChainFacts> later = chains.stream().filter(chain -> chain.number() > number).toList();
         long lastSegment = Math.max(
                 inventory.chain(number).map(chain -> chain.end().getNumber()).orElse(1L),

@@ -1,0 +1,108 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.retention;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.retention.ModelDestination.ModelChain;
+import io.jangada.remote.internal.retention.ModelDestination.Source;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The rare stories that {@link RandomExpiryTest} does not tell. Production has run for 20 hours, and keeps 10. */
+class ExpiryTest {
+    private final ModelDestination dest = new ModelDestination();
+    private final ModelChain first = dest.begin(10);
+
+    ExpiryTest() throws IOException {
+        first.run(20);
+    }
+
+    @Test
+    void unreadableChainIsNoLossAndItsPredecessorPassesToNoDrill() throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.RESTORED);
+        second.run(1);
+        ModelChain drill = dest.beginAfter(second, Source.RESTORED);
+        second.isUnreadable = true;
+        drill.run(30);
+        assertThat(dest.chains).contains(first);
+        assertThat(dest.losses()).isEmpty();
+    }
+
+    @Test
+    void copyOfTheDisksLeavesAChainThatHasGrown() throws IOException {
+        ModelChain copy = dest.beginAfter(first, Source.RESTARTED);
+        first.run(1);
+        copy.run(30);
+        assertThat(dest.chains).contains(first);
+    }
+
+    @Test
+    void overlappingChainOfTheSameRunExpires() throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.RUNNING);
+        first.run(1);
+        second.run(30);
+        assertThat(dest.chains).containsExactly(second);
+    }
+
+    @Test
+    void productionTakesItsChainBackFromADrillThatBeganDuringAnOutage() throws IOException {
+        ModelChain drill = dest.beginAfter(first, Source.RESTORED);
+        drill.run(1);
+        dest.beginAfter(first, Source.RESTARTED).run(1);
+        drill.run(30);
+        assertThat(dest.chains).contains(first);
+    }
+
+    @Test
+    void chainWithoutARecordStaysWholeForTheDefaultPeriod() throws IOException {
+        first.keep(1_000);
+        first.run(30);
+        first.end.clearRetention().clearSource();
+        List<BackupHeader> snapshots = List.copyOf(first.snapshots);
+        ModelChain second = dest.beginAfter(first, Source.RESTORED);
+        second.keep(1);
+        second.run(7 * 24);
+        assertThat(first.snapshots).isEqualTo(snapshots);
+        second.run(1);
+        assertThat(dest.chains).containsExactly(second);
+    }
+
+    @Test
+    void pruningByTheOlderReleaseIsNoLoss() {
+        first.end.setNumber(21);
+        dest.delete(1, 18);
+        assertThat(dest.losses()).isEmpty();
+    }
+
+    @Test
+    void lostBeginningCountsUntilItWouldHaveExpired() throws IOException {
+        dest.delete(1, 18);
+        first.run(8);
+        assertThat(dest.losses()).hasSize(1);
+        first.run(1);
+        assertThat(dest.losses()).isEmpty();
+    }
+
+    @Test
+    void removedChainCountsInLaterChainsUntilTheOperatorAcceptsIt() throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.RESTORED);
+        second.run(1);
+        dest.delete(1, Expiry.ALL);
+        ModelChain third = dest.beginAfter(second, Source.RESTORED);
+        third.run(1);
+        third.promise(Map.of(), first.end.getTimeMillis());
+        assertThat(dest.losses()).extracting(Loss::chain).containsExactly(1L);
+        third.promise(Map.of(), first.end.getTimeMillis() + 1);
+        assertThat(dest.losses()).isEmpty();
+    }
+
+    @Test
+    void lostEndOfAnEarlierChainCounts() throws IOException {
+        dest.beginAfter(first, Source.RESTORED).run(1);
+        first.end.setNumber(19);
+        assertThat(dest.losses()).hasSize(1);
+    }
+}
