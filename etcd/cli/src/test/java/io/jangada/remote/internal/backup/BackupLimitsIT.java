@@ -7,9 +7,11 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupObservation;
 import io.jangada.api.internal.BackupSegment;
+import io.jangada.api.internal.BackupSource;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.reader.Side;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,12 +49,15 @@ class BackupLimitsIT extends BackupScenario {
     void waitingRoundsFillTheAppenderUntilTheyAreStored() {
         BackupObservation.Builder seen = BackupObservation.newBuilder();
         seen.getUsersBuilder().addUsersBuilder()
-                .setName(ByteString.copyFrom(new byte[(int) Appender.WAITING_BYTES_MAX / 8]));
-        Round half = new Round(1, 1, 0, Optional.of(seen.build()));
-        try (Appender appender = new Appender(site.job(), member.side(), START, Set::of)) {
-            appender.add(half);
+                .setName(ByteString.copyFrom(new byte[(int) Backlog.BYTES_MAX / 8]));
+        Round half = new Round(1, 1, 0, Optional.of(seen.build()), 1,
+                BackupSource.getDefaultInstance());
+        try (Appender appender = new Appender(site.job(), START)) {
+            Side side = member.side();
+            appender.follow(side, Set::of);
+            appender.add(half, side);
             assertThat(appender.isFull()).isFalse();
-            appender.add(half);
+            appender.add(half, side);
             assertThat(appender.isFull()).isTrue();
             assertThat(appender.flush()).isEqualTo(Appender.Outcome.STORED);
             assertThat(appender.isFull()).isFalse();
@@ -62,10 +67,12 @@ class BackupLimitsIT extends BackupScenario {
     @Test
     void revisionThatArrivesLateHasNoKnownTime() throws IOException {
         long sinceMillis = site.clock.millis();
-        try (Appender appender = new Appender(site.job(), member.side(), START, Set::of)) {
+        try (Appender appender = new Appender(site.job(), START)) {
+            Side side = member.side();
+            appender.follow(side, Set::of);
             site.clock.step(Duration.ofSeconds(6));
-            appender.add(new Round(source.put("a").revision(), site.clock.millis(), sinceMillis,
-                    Optional.empty()));
+            appender.add(Round.unobserved(source.put("a").revision(), sinceMillis,
+                    BackupSource.getDefaultInstance()), side);
             assertThat(appender.flush()).isEqualTo(Appender.Outcome.STORED);
         }
         assertThat(segment(1).getRevisions(0).getEarliestMillis()).isEqualTo(sinceMillis);

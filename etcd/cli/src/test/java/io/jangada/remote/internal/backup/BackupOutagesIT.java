@@ -58,7 +58,7 @@ class BackupOutagesIT extends BackupScenario {
             putAndAwaitArrival();
             member.stop();
         }
-        site.awaitLine("no member of the source answers");
+        site.awaitLine("trying again: no member of the source answers");
         assertThat(site.latest()).isEqualTo(source.state());
     }
 

@@ -151,7 +151,8 @@ class BackupPitfallsIT extends BackupScenario {
         backUp();
         Path note = Files.writeString(site.dest.resolve(FileName.folder(2)).resolve("note"),
                 "mine");
-        source.restart();
+        source.put("a");
+        member.compact(source.put("a").revision());
         site.schedule(BackupSite.LAG, BackupSite.LAG);
         site.start(member);
         site.await("the end of chain 2", () -> assertDoesNotThrow(site::names).stream()

@@ -30,7 +30,10 @@ final class RunningBackup implements AutoCloseable {
         this.dest = dest;
         var client = new EtcdClient(endpoints, Connecting.plain(60_000),
                 new Credentials("root", "secret", ""));
-        backup = new Backup(client, files.apply(this::maybeDie), settings);
+        Job usual = new Job(files.apply(this::maybeDie), settings, new BackupStatus());
+        // Tests often wait for a heartbeat, so it comes after few idle rounds.
+        backup = new Backup(client, new Job(usual.files(), settings, usual.status(),
+                usual.history(), settings.lagMax()));
         run = CompletableFuture.runAsync(() -> {
             try (client) {
                 backup.run();

@@ -5,29 +5,27 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupObservation;
 import io.jangada.api.internal.BackupRevision;
 import io.jangada.api.internal.BackupSegment;
+import io.jangada.api.internal.BackupWriter;
 import io.jangada.remote.internal.chain.Packing;
 import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.destination.DestinationFullException;
+import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
-import io.jangada.remote.internal.reader.Calls;
-import io.jangada.remote.internal.reader.Changes;
 import io.jangada.remote.internal.reader.Changes.Revision;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.UserReader;
+import io.jangada.remote.internal.reader.Watches;
 import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,102 +33,147 @@ import org.jspecify.annotations.Nullable;
 final class Appender implements AutoCloseable {
     /** A larger revision stays whole. */
     static final int SEGMENT_BYTES = 4 << 20;
-    /** Rounds wait in memory, and their revisions in a temporary file. */
-    static final long WAITING_BYTES_MAX = 16 << 20;
     /** A revision that arrives this much later than the next round was due has no known time. */
     private static final long LATE_MILLIS = 5_000;
-    private static final int ROUND_BYTES = 256;
-    private static final Duration STALL_MAX = Duration.ofSeconds(30);
 
     private final Job job;
-    private final Changes changes;
-    private final Supplier<Set<Long>> runs;
-    /** The source had made the revisions up to this one before the watch began. */
-    private final long unwatchedRevision;
-    private final long recordedMillisAtStart;
-    private final long startNanos = System.nanoTime();
-    private final Deque<Round> rounds = new ArrayDeque<>();
-    /** As of the last segment. */
-    private final Map<Long, Long> leases = new HashMap<>();
-    private boolean hasStoredRound;
+    private final Watches watches;
+    private final Backlog backlog;
+    private final Seams seams = new Seams();
+    private Supplier<Set<Long>> runs = Set::of;
+    /** The time without a connection to the source does not count. */
+    private Duration recorded;
+    private long recordedAtNanos;
+    private boolean isStopping;
     private Segment.Link last;
     /** A retry must write the same bytes, because the failed try may have succeeded. */
     private @Nullable Segment unconfirmed;
 
     /** The outcome of {@link #flush}. */
     enum Outcome {
-        STORED, FAILED, TAKEN
+        /** DEST has all rounds. */
+        STORED,
+        /** DEST has no free space. */
+        FULL,
+        /** DEST has failed in another way. */
+        FAILED,
+        /** Another command has written the next segment. */
+        TAKEN,
+        /** The remaining rounds may belong to another history. */
+        UNPROVEN
     }
 
-    /** Watches the revisions after {@code last}. */
-    Appender(Job job, Side source, Segment.Link last, Supplier<Set<Long>> runs) {
+    Appender(Job job, Segment.Link last) {
         this.job = job;
         this.last = last;
-        this.runs = runs;
-        recordedMillisAtStart = last.header().getRecordedMillis();
-        unwatchedRevision = source.revision();
-        changes = Changes.watch(source, last.header().getRevision(), job.settings().tempDir(),
+        recorded = Duration.ofMillis(last.header().getRecordedMillis());
+        backlog = new Backlog(last.header());
+        watches = new Watches(last.header().getRevision(), job.settings().tempDir(),
                 job.settings().clock());
     }
 
-    /** Call this first. If an older etcd compacts at the first revision before it has sent it, that revision lacks its deletions. */
-    void requireWholeStart(Side source) {
-        long start = last.header().getRevision();
-        if (source.isJangada() || source.revision() == start) {
-            return;
-        }
-        try {
-            awaitRevisionAfter(start);
-        } catch (NeedsSnapshot ignored) {
-            return; // The first flush meets the same gap, and the caller records it then.
-        }
-        Changes.requireReachable(source, start, "backup");
+    /** Watches the revisions after the {@link #tip}, which {@code source} must continue. */
+    void follow(Side source, Supplier<Set<Long>> sourceRuns) {
+        runs = sourceRuns;
+        recordedAtNanos = System.nanoTime();
+        watches.follow(source);
+    }
+
+    /** The next connection continues the {@link #tip} only if the chain turns out to have the content of {@code witness} there. */
+    void addSeam(Witness witness) {
+        seams.add(backlog.count(), runs.get(), witness);
     }
 
     Segment.Link last() {
         return last;
     }
 
-    /** The leases as of the {@link #last} segment; empty until this object has stored a round. */
+    /** Where the chain will end once the buffered revisions are stored. */
+    BackupHeader tip() {
+        return last.header().toBuilder().setRevision(watches.received())
+                .setTimeMillis(Math.max(last.header().getTimeMillis(), backlog.seenMillis()))
+                .setSource(backlog.identity()).clearRuns().addAllRuns(runs.get()).build();
+    }
+
+    /** The leases as of the {@link #last} segment; empty unless this command has stored it, and the source is proved to continue it. */
     Optional<Map<Long, Long>> leases() {
-        return hasStoredRound ? Optional.of(Map.copyOf(leases)) : Optional.empty();
+        return seams.count() == 0 ? backlog.storedLeases() : Optional.empty();
     }
 
+    int waitingCount() {
+        return backlog.count();
+    }
+
+    /** Whether the waiting rounds leave no memory for another. */
     boolean isFull() {
-        return rounds.stream()
-                .mapToLong(round -> ROUND_BYTES
-                        + 4L * round.seen().map(BackupObservation::getSerializedSize).orElse(0))
-                .sum() >= WAITING_BYTES_MAX;
+        return backlog.isFull();
     }
 
-    void add(Round round) {
-        rounds.add(round);
+    boolean canFollowAgain() {
+        return !watches.isFull() && seams.count() < Seams.COUNT_MAX;
     }
 
-    /** The source has failed, perhaps for good. The next {@link #flush} stores all revisions that have arrived, and waits for no more. */
-    void finish(Observer observer) {
-        long received = changes.received();
-        Round rest = rounds.stream().filter(round -> round.revision() > received).findFirst()
-                .map(cut -> new Round(received, 0, cut.sinceMillis(), Optional.empty()))
-                .orElse(observer.unobserved(received));
-        rounds.removeIf(round -> round.revision() > received);
-        if (received > (rounds.isEmpty()
-                ? last.header().getRevision()
-                : rounds.getLast().revision())) {
-            rounds.add(rest);
+    /** Waits for the revisions of {@code round}, and queues it if it has found a change. */
+    void add(Round round, Side source) {
+        awaitRevision(round.revision(), source);
+        backlog.add(round);
+        long nowNanos = System.nanoTime();
+        recorded = recorded.plusNanos(nowNanos - recordedAtNanos);
+        recordedAtNanos = nowNanos;
+    }
+
+    /** Throws if the watch has failed. */
+    void awaitRevision(long revision, Side source) {
+        watches.awaitRevision(source, revision);
+    }
+
+    /** Whether an idle round needs a segment. */
+    boolean isHeartbeatDue() {
+        return backlog.idleMillis() >= job.heartbeat().toMillis()
+                || (backlog.count() == 0 && (job.history().hasNews(last.header())
+                        || !runs.get().equals(Set.copyOf(last.header().getRunsList()))));
+    }
+
+    /** Queues the newest round even if it is idle. */
+    void addHeartbeat() {
+        backlog.queueNewest();
+    }
+
+    /** No more rounds will come. The last segment says so, and the next command need not stand by. */
+    void markStop() {
+        isStopping = true;
+    }
+
+    /** The source has failed, perhaps for good. Queues all revisions that have arrived. */
+    void unfollow() {
+        watches.cancel();
+        if (watches.received() > last.header().getRevision()) {
+            backlog.addUnobserved(watches.received());
         }
+    }
+
+    /** Continues after another command's segment, and drops the rounds that it covers. */
+    void skipTo(Segment.Link other) {
+        last = other;
+        unconfirmed = null;
+        recorded = Duration.ofMillis(other.header().getRecordedMillis());
+        backlog.skipTo(other.header());
+        watches.dropTo(other.header().getRevision());
     }
 
     /** Stores the waiting rounds, unless the destination fails, or another command has taken the next segment's name. */
     Outcome flush() {
         try {
-            while (!rounds.isEmpty()) {
+            while (backlog.count() > 0) {
+                if (!seams.proveNextRound(job.files(), last.header().getChain())) {
+                    return Outcome.UNPROVEN;
+                }
                 Segment next = unconfirmed == null
-                        ? Segment.of(segment(rounds.getFirst()))
+                        ? Segment.of(segment(backlog.first()))
                         : unconfirmed;
                 unconfirmed = next;
                 if (!job.files().append(next)) {
-                    return Outcome.TAKEN;
+                    return seams.count() == 0 ? Outcome.TAKEN : Outcome.UNPROVEN;
                 }
                 stored(next);
             }
@@ -142,36 +185,39 @@ final class Appender implements AutoCloseable {
                         + FileErrors.message(failed));
             }
             job.failed("write to " + job.files().destination(), failed);
-            return Outcome.FAILED;
+            return failed instanceof DestinationFullException ? Outcome.FULL : Outcome.FAILED;
         }
     }
 
     private void stored(Segment segment) {
         unconfirmed = null;
         last = segment.link();
-        if (last.header().getRevision() >= rounds.getFirst().revision()) {
-            rounds.remove().seen().ifPresent(seen -> {
-                seen.getEndedLeasesList().forEach(leases::remove);
-                leases.putAll(seen.getGrantedLeasesMap());
-                hasStoredRound = true;
-                job.status().stored(last.header());
-            });
+        watches.dropTo(last.header().getRevision());
+        if (last.header().getRevision() >= backlog.first().revision()) {
+            backlog.removeStored();
+            seams.roundStored();
+        }
+        if (segment.content().hasObservation()) {
+            job.status().stored(last.header());
         }
     }
 
     private BackupSegment segment(Round round) {
         BackupHeader.Builder header = last.header().toBuilder().setNumber(last.next().number())
                 .setPrevious(last.sha256())
-                .setRecordedMillis(recordedMillisAtStart
-                        + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos))
-                .clearRuns().addAllRuns(runs.get());
+                .setRecordedMillis(recorded.toMillis()).setSource(round.identity())
+                .clearRuns().addAllRuns(seams.earlierRuns().orElseGet(runs));
+        BackupWriter.Builder writer = BackupWriter.newBuilder().setNumber(header.getNumber())
+                .setLagMillis(job.settings().lagMax().toMillis())
+                .setHeartbeatMillis(job.heartbeat().toMillis());
+        Optional<BackupObservation> seen = backlog.observationAfter(last.header());
         BackupSegment.Builder segment = BackupSegment.newBuilder();
-        Map<Long, Long> granted = round.seen().map(BackupObservation::getGrantedLeasesMap)
+        Map<Long, Long> granted = seen.map(BackupObservation::getGrantedLeasesMap)
                 .orElse(Map.of());
         for (Revision revision : revisionsUpTo(round.revision())) {
             header.setRevision(revision.number())
                     .setTimeMillis(Math.max(header.getTimeMillis(), revision.arrivalMillis()));
-            boolean isLate = revision.number() <= unwatchedRevision
+            boolean isLate = watches.isUnwatched(revision)
                     || header.getTimeMillis()
                             - round.sinceMillis() > job.settings().round().toMillis() + LATE_MILLIS;
             segment.addRevisions(BackupRevision.newBuilder().setNumber(revision.number())
@@ -184,22 +230,23 @@ final class Appender implements AutoCloseable {
         }
         if (header.getRevision() == round.revision()) {
             header.setTimeMillis(Math.max(header.getTimeMillis(), round.timeMillis()));
-            round.seen().ifPresent(segment::setObservation);
+            seen.ifPresent(segment::setObservation);
+            writer.setObservedHash(round.observedHash())
+                    .setHasStopped(isStopping && backlog.count() == 1);
         }
         if (segment.getObservation().hasUsers()) {
             header.setUsersStamp(UserReader.stampOf(segment.getObservation().getUsers()));
         }
-        job.history().stamp(header);
+        job.history().stamp(header.setWriter(writer));
         return segment.setHeader(header).build();
     }
 
-    /* The revisions for one segment. Only the first can fail or wait, because the watch drops those that this has taken. */
+    /* The revisions for one segment. */
     private List<Revision> revisionsUpTo(long end) {
         List<Revision> taken = new ArrayList<>();
         long bytes = 0;
-        for (long at = last.header().getRevision(); at < end && bytes < SEGMENT_BYTES
-                && (taken.isEmpty() || at < changes.received()); at++) {
-            Revision next = awaitRevisionAfter(at);
+        for (long at = last.header().getRevision(); at < end && bytes < SEGMENT_BYTES; at++) {
+            Revision next = watches.read(at + 1);
             if (next.bytes() > Packing.FILE_BYTES_MAX / 2) {
                 if (taken.isEmpty()) {
                     throw new NeedsSnapshot("revision " + (at + 1) + " exceeds "
@@ -213,14 +260,8 @@ final class Appender implements AutoCloseable {
         return taken;
     }
 
-    private Revision awaitRevisionAfter(long revision) {
-        return changes.after(revision, 1, Calls.deadline(STALL_MAX)).stream().findFirst()
-                .orElseThrow(() -> Calls
-                        .notYet("the watch of the source has stalled at revision " + revision));
-    }
-
     @Override
     public void close() {
-        changes.close();
+        watches.close();
     }
 }

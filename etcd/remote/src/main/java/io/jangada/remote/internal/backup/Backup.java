@@ -6,11 +6,12 @@ import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.BackupHeader;
-import io.jangada.remote.internal.backup.Appender.Outcome;
+import io.jangada.remote.internal.backup.Recorder.State;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
@@ -18,9 +19,8 @@ import io.jangada.remote.internal.reader.Retries;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
-import java.time.InstantSource;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,14 +31,23 @@ public final class Backup {
     private final Side source;
     private final Retries retries;
     private final CountDownLatch stop = new CountDownLatch(1);
-    /** Where this command has stopped appending. It spares a listing, which can take longer than the lag. */
+    /** Null until the command has found its chain, and after it has left that chain. */
+    private @Nullable Recorder recorder;
+    /** Why no watch can continue the recorder's revisions. */
+    private @Nullable NeedsSnapshot gap;
+    /** Where this command has left a chain as its writer. */
     private @Nullable ChainEnd known;
+    private Deadline nextRound = Calls.deadline(Duration.ZERO);
     private boolean hasListed;
     private boolean hasLastRound;
 
     /** Prepares the backup, without a call to the cluster or the destination. The caller closes both. */
     public Backup(EtcdClient client, ChainFiles files, BackupSettings settings) {
-        job = new Job(files, settings, new BackupStatus());
+        this(client, new Job(files, settings, new BackupStatus()));
+    }
+
+    Backup(EtcdClient client, Job job) {
+        this.job = job;
         source = new Side("source", client, System::nanoTime);
         retries = new Retries(job::say);
     }
@@ -52,7 +61,7 @@ public final class Backup {
         stop.countDown();
     }
 
-    /** After {@link #run}, on its thread: whether it has stored a round that began after the stop, or left the chain to another command. */
+    /** After {@link #run}, on its thread: whether DEST has all changes up to the stop. */
     public boolean hasLastRound() {
         return hasLastRound;
     }
@@ -66,10 +75,7 @@ public final class Backup {
         try (Upkeep upkeep = new Upkeep(job)) {
             retries.run(Retries.FOR_EVER, () -> {
                 try {
-                    while (stop.getCount() > 0) {
-                        source.connect();
-                        record(lastSegment(), upkeep);
-                    }
+                    recordUntilStop(upkeep);
                 } catch (StatusRuntimeException failed) {
                     hasLastRound = false;
                     job.status().failed();
@@ -87,20 +93,63 @@ public final class Backup {
                     + (refused.getStatus().getCode() == Status.Code.PERMISSION_DENIED
                             ? "; the user needs the role root"
                             : ""));
+        } finally {
+            if (recorder != null) {
+                recorder.close();
+            }
         }
+    }
+
+    private void recordUntilStop(Upkeep upkeep) throws IOException {
+        if (recorder != null && nextRound.isExpired()) {
+            storeWithoutSource(recorder);
+        }
+        while (!isStopped()) {
+            source.connect();
+            source.userNames(); // Without the role root, no snapshot would ever succeed.
+            if (recorder == null) {
+                recorder = open(upkeep);
+                record(recorder);
+            } else if (gap == null && recorder.tryResume()) {
+                job.say("continuing chain " + recorder.last().header().getChain() + " at revision "
+                        + recorder.last().header().getRevision());
+                record(recorder);
+            } else {
+                storeRestAndLeave(recorder);
+            }
+        }
+        if (recorder != null) {
+            storeRestAndLeave(recorder);
+        }
+    }
+
+    private Recorder open(Upkeep upkeep) throws IOException {
+        Segment.Link last = lastSegment();
+        BackupHeader header = last.header();
+        boolean isNew = header.getNumber() == 0;
+        job.say((isNew ? "beginning" : "continuing") + " chain " + header.getChain()
+                + " at revision " + header.getRevision()
+                + (isNew ? ": " + header.getReason() : ""));
+        Recorder opened = new Recorder(job, source, upkeep, last);
+        if (!isNew && (known == null || !known.last().equals(last))) {
+            opened.yieldToLiveWriter();
+        }
+        return opened;
     }
 
     /* The segment to append to. A new chain has none, and gets a header with the number 0. */
     private Segment.Link lastSegment() throws IOException {
-        source.userNames(); // Without the role root, no snapshot would ever succeed.
-        InstantSource clock = job.settings().clock();
-        if (known != null && known.state() == ChainState.CURRENT
-                && ChainEnd.at(known.last(), source, clock).state() == ChainState.CURRENT) {
-            return known.last();
-        }
         List<Chain> chains = job.files().chains();
+        boolean isNewcomer = !hasListed;
         hasListed = true;
         ChainEnd end = ChainEnd.find(chains, source, job);
+        if (isNewcomer && mayWriterCloseGap(end)) {
+            job.say("waiting for the writer of chain " + end.last().header().getChain()
+                    + ", which may still store the compacted revisions");
+            awaitStop(Calls.deadline(
+                    Duration.ofMillis(Takeover.writerOf(end.last().header()).getLagMillis())));
+            return lastSegment();
+        }
         if (end.state() == ChainState.CURRENT && known != null && known.last().equals(end.last())) {
             end = known; // Only the watch shows some gaps.
         }
@@ -115,107 +164,115 @@ public final class Backup {
                 .setReason(end.reason())
                 .setUsersStamp(Observer.userReader(job, source).stamp()).addAllRuns(source.runs())
                 .setRecordedMillis(end.last().header().getRecordedMillis())
-                .setTimeMillis(clock.millis()).setRevision(source.revision());
+                .setSource(Identities.read(source)).setDivergedChain(end.divergedChain())
+                .setTimeMillis(job.nowMillis()).setRevision(source.revision());
         job.history().inherit(first, chains);
         return new Segment.Link(first.build(), ByteString.EMPTY);
     }
 
-    private void record(Segment.Link last, Upkeep upkeep) throws IOException {
-        BackupHeader header = last.header();
-        job.say((header.getNumber() == 0 ? "beginning" : "continuing") + " chain "
-                + header.getChain() + " at revision " + header.getRevision()
-                + (header.getNumber() == 0 ? ": " + header.getReason() : ""));
-        Upkeep.Connection connection = new Upkeep.Connection(source);
-        Segment.Link end;
-        try (Observer observer = new Observer(job, source, header);
-                Appender appender = new Appender(job, source, last, connection::runs)) {
-            appender.requireWholeStart(source);
-            try {
-                appendRounds(observer, appender, upkeep, connection);
-            } catch (StatusRuntimeException failed) {
-                storeRest(observer, appender, failed);
-                throw failed;
-            }
-            end = appender.last();
-        }
-        known = null;
-        awaitOtherCommand(end, upkeep, connection);
+    /* A new chain would take the backup away from a live writer. */
+    private boolean mayWriterCloseGap(ChainEnd end) {
+        BackupHeader last = end.last().header();
+        return !new Takeover(last, job.nowMillis(), job.settings().round()).isDue()
+                && Identities.doubt(last, source).isEmpty()
+                && source.compactRevision() > last.getRevision();
     }
 
-    /* Returns after a stop, or if another command appends. */
-    private void appendRounds(Observer observer, Appender appender, Upkeep upkeep,
-            Upkeep.Connection connection) {
-        boolean hasFailed = false;
-        while (true) {
-            boolean isLast = stop.getCount() == 0;
-            boolean skipsRound = appender.isFull();
-            Deadline next = Calls.deadline(job.settings().round());
-            if (!skipsRound) {
-                appender.add(observer.observe(appender.last().header()));
-            }
-            Outcome outcome = appender.flush();
-            hasLastRound = !skipsRound && outcome != Outcome.FAILED;
-            if (outcome == Outcome.TAKEN) {
-                return;
-            }
-            if (isLast || (hasFailed && outcome == Outcome.STORED)) {
-                job.say((isLast ? "stopped" : "writing again") + " at revision "
-                        + appender.last().header().getRevision());
-            }
-            if (isLast || (outcome == Outcome.STORED && connection.isOvertaken())) {
-                return;
-            }
-            hasFailed = outcome == Outcome.FAILED;
-            if (hasFailed) {
-                upkeep.writeFailed();
-            }
-            retries.progressed();
-            upkeep.maybeRun(appender.last(), appender::leases, connection);
-            isStoppedBy(next);
-        }
-    }
-
-    /* This may be the last copy of these revisions, so it waits for the destination. */
-    private void storeRest(Observer observer, Appender appender, StatusRuntimeException failure) {
-        try {
-            appender.finish(observer);
-            while (appender.flush() == Outcome.FAILED) {
-                if (isStoppedBy(Calls.deadline(job.settings().round()))) {
+    /* Returns after a stop, or if the chain is lost. */
+    private void record(Recorder current) {
+        try (Observer observer = new Observer(job, source, current.tip())) {
+            current.follow();
+            while (!isStopped()) {
+                nextRound = Calls.deadline(job.settings().round());
+                current.observe(observer::observe);
+                if (store(current) == State.LOST) {
                     return;
                 }
+                retries.progressed();
+                current.keepUp();
+                awaitStop(nextRound);
             }
-        } finally {
-            known = new ChainEnd(
-                    failure instanceof NeedsSnapshot ? ChainState.GAP : ChainState.CURRENT,
-                    appender.last(), Calls.text(failure));
+            boolean hasObserved = current.observe(observer::observe);
+            current.markStop();
+            hasLastRound = storeRestAndLeave(current) && hasObserved;
+            job.say("stopped at revision " + current.last().header().getRevision());
+        } catch (StatusRuntimeException failed) {
+            gap = failed instanceof NeedsSnapshot found ? found : null;
+            current.unfollow();
+            storeWithoutSource(current);
+            throw failed;
         }
     }
 
-    /* Returns once the chain has stopped growing. Another cluster may have taken the number of a new chain. */
-    private void awaitOtherCommand(Segment.Link own, Upkeep upkeep, Upkeep.Connection connection)
-            throws IOException {
-        BackupHeader seen = own.header();
-        while (!isStoppedBy(Calls.deadline(job.settings().lagMax()))) {
-            Optional<Segment.Link> newer = job.files().chain(seen.getChain(), seen.getNumber() + 1)
-                    .last();
-            if (newer.isEmpty() || (seen.getNumber() == 0
-                    && !source.hasRunSince(newer.get().header().getRunsList()))) {
-                return;
-            }
-            if (seen.equals(own.header())) {
-                job.history().stoodBy();
-                job.say("another command appends to chain " + seen.getChain()
-                        + "; this one takes over when that one stops");
-            }
-            seen = newer.get().header();
-            job.status().stored(seen);
-            upkeep.maybeRun(newer.get(), Optional::empty, connection);
+    /* The source may never return, so its last revisions do not wait for a connection. */
+    private void storeWithoutSource(Recorder current) {
+        if (current.hasBacklog()) {
+            nextRound = Calls.deadline(job.settings().round());
+            store(current);
         }
     }
 
-    private boolean isStoppedBy(Deadline end) {
+    /* This may be the last copy of these revisions, so it waits for DEST until the stop. Returns whether DEST has them. */
+    private boolean storeRestAndLeave(Recorder current) {
+        while (current.hasBacklog()) {
+            State state = store(current);
+            if (state == State.LOST) {
+                return !current.hasBacklog();
+            } else if (state == State.WAITING) {
+                pause(job.settings().round());
+            } else if (state == State.FAILED) {
+                if (awaitStop(Calls.deadline(job.settings().round()))) {
+                    break;
+                }
+                current.keepUp(); // Pruning may free the space for these revisions.
+            }
+        }
+        leave(current);
+        return !current.hasBacklog();
+    }
+
+    /* Leaves the chain if it is lost. */
+    private State store(Recorder current) {
+        State state;
+        try {
+            state = current.store();
+        } catch (NeedsSnapshot tooLarge) {
+            job.status().failed();
+            gap = tooLarge;
+            state = State.LOST;
+        }
+        if (state == State.LOST) {
+            leave(current);
+        }
+        return state;
+    }
+
+    private void leave(Recorder current) {
+        known = current.isWriter()
+                ? new ChainEnd(gap == null ? ChainState.CURRENT : ChainState.GAP, current.last(),
+                        gap == null ? "" : Calls.text(gap))
+                : null;
+        current.close();
+        recorder = null;
+        gap = null;
+    }
+
+    private boolean isStopped() {
+        return stop.getCount() == 0;
+    }
+
+    private boolean awaitStop(Deadline end) {
         try {
             return stop.await(end.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException ignored) {
+            throw Calls.interrupted();
+        }
+    }
+
+    /* A stop does not shorten the time that the writer has for a change. */
+    private static void pause(Duration time) {
+        try {
+            Thread.sleep(time);
         } catch (InterruptedException ignored) {
             throw Calls.interrupted();
         }

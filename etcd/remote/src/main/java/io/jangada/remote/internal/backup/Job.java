@@ -5,12 +5,27 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.server.internal.shared.text.FileErrors;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
-/** What the threads of one {@code backup run} share. Thread-safe. */
-record Job(ChainFiles files, BackupSettings settings, BackupStatus status, HistoryRecord history) {
+/**
+ * What the threads of one {@code backup run} share. Thread-safe.
+ *
+ * @param heartbeat the time between the segments of an idle source
+ */
+record Job(ChainFiles files, BackupSettings settings, BackupStatus status, HistoryRecord history,
+        Duration heartbeat) {
+
+    /** The alert JangadaBackupTooOld allows this much beyond the lag. */
+    private static final Duration HEARTBEAT_MAX = Duration.ofMinutes(2);
+    private static final int LAGS_PER_HEARTBEAT = 12;
+
     Job(ChainFiles files, BackupSettings settings, BackupStatus status) {
-        this(files, settings, status, new HistoryRecord(settings, files.progress()));
+        this(files, settings, status, new HistoryRecord(settings, files.progress()),
+                Collections.min(
+                        List.of(HEARTBEAT_MAX, settings.lagMax().multipliedBy(LAGS_PER_HEARTBEAT),
+                                settings.snapshotInterval())));
     }
 
     void say(String line) {

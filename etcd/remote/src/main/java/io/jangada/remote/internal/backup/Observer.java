@@ -2,9 +2,12 @@
 package io.jangada.remote.internal.backup;
 
 import com.google.common.collect.Sets;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupObservation;
 import io.jangada.api.internal.Users;
+import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Download;
 import io.jangada.remote.internal.reader.LeaseReader;
@@ -76,15 +79,18 @@ final class Observer implements AutoCloseable {
         }
         long revision = source.revision();
         readLeases(seen);
-        Round round = new Round(revision, timeMillis, lastMillis, Optional.of(seen.build()));
+        Round round = new Round(revision, timeMillis, lastMillis, Optional.of(seen.build()),
+                hash(compactRevision), Identities.read(source));
         lastMillis = Math.max(lastMillis, timeMillis);
         isFirst = false;
         return round;
     }
 
-    /** A last round without the source. */
-    Round unobserved(long revision) {
-        return new Round(revision, 0, lastMillis, Optional.empty());
+    private long hash(long compactRevision) {
+        Hasher hash = Hashing.sha256().newHasher().putLong(compactRevision)
+                .putBytes(stamp.toByteArray());
+        leases.keySet().stream().sorted().forEach(hash::putLong);
+        return hash.hash().asLong();
     }
 
     private void readLeases(BackupObservation.Builder seen) {

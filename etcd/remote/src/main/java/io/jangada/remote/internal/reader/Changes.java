@@ -53,6 +53,7 @@ public final class Changes
     private final Deque<Revision> inMemory = new ArrayDeque<>();
     /** The revisions after those in memory. */
     private final Spool spool;
+    private final Fragments fragments = new Fragments();
     private @Nullable ClientCallStreamObserver<WatchRequest> call;
     private @Nullable RuntimeException failure;
     /** Completes after the last callback, which still needs the connection. */
@@ -60,6 +61,10 @@ public final class Changes
     /** Whether the watch leaves out revisions on purpose. */
     private boolean isFiltered;
     private boolean isCreated;
+    private boolean hasOversizedResponse;
+    private boolean hasFullSpool;
+    /** While older watches hold the memory, all events go to the file. */
+    private boolean isQueued;
     private long memoryBytes;
     /* This object has the revisions after the first of these, up to the second. */
     private long dropped;
@@ -95,16 +100,16 @@ public final class Changes
 
     /** Watches the revisions that follow {@code revision}. */
     public static Changes watch(Side side, long revision, Path tempDir) {
-        return watch(side, revision, tempDir, InstantSource.system());
+        Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX,
+                InstantSource.system());
+        changes.start(side.channel(),
+                allKeysAfter(revision));
+        return changes;
     }
 
-    /** The same, with {@code clock} for the times of arrival. */
-    public static Changes watch(Side side, long revision, Path tempDir, InstantSource clock) {
-        Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX, clock);
-        changes.start(side.channel(),
-                WatchCreateRequest.newBuilder().setKey(Side.ZERO).setRangeEnd(Side.ZERO)
-                        .setStartRevision(revision + 1));
-        return changes;
+    static WatchCreateRequest.Builder allKeysAfter(long revision) {
+        return WatchCreateRequest.newBuilder().setKey(Side.ZERO).setRangeEnd(Side.ZERO)
+                .setStartRevision(revision + 1);
     }
 
     /** Watches only the deletions in {@code range} that follow {@code revision}. */
@@ -176,24 +181,50 @@ public final class Changes
      * @throws NeedsSnapshot if the next revision is compacted, or too large
      */
     public synchronized List<Revision> after(long revision, int countMax, Deadline end) {
+        awaitAfter(revision, end);
+        isQueued = false;
         try {
-            while (received <= revision && failure == null && !end.isExpired()) {
-                TimeUnit.NANOSECONDS.timedWait(this, end.timeRemaining(TimeUnit.NANOSECONDS));
-            }
-            if (received <= revision && failure != null) {
-                throw failure;
-            }
             dropTo(revision);
             while (memoryBytes < MEMORY_BYTES_MAX && !spool.isEmpty()) {
                 keep(spool.remove());
                 dropTo(revision);
             }
             return inMemory.stream().limit(countMax).toList();
-        } catch (InterruptedException ignored) {
-            throw Calls.interrupted();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    /** Returns whether a later revision has arrived by {@code end}. If none can come, this throws the watch's failure. */
+    synchronized boolean awaitAfter(long revision, Deadline end) {
+        try {
+            while (received <= revision && failure == null && !end.isExpired()) {
+                TimeUnit.NANOSECONDS.timedWait(this, end.timeRemaining(TimeUnit.NANOSECONDS));
+            }
+        } catch (InterruptedException ignored) {
+            throw Calls.interrupted();
+        }
+        if (received <= revision && failure != null) {
+            throw failure;
+        }
+        return received > revision;
+    }
+
+    /** Keeps no events in memory until the first read. */
+    synchronized void queue() {
+        isQueued = true;
+    }
+
+    synchronized long spoolBytes() {
+        return spool.bytes();
+    }
+
+    synchronized boolean hasFullSpool() {
+        return hasFullSpool;
+    }
+
+    synchronized boolean hasOversizedResponse() {
+        return hasOversizedResponse;
     }
 
     private void dropTo(long revision) {
@@ -222,6 +253,13 @@ public final class Changes
 
     @Override
     public synchronized void onNext(WatchResponse response) {
+        accept(fragments.wholeRevisions(response));
+        if (fragments.heldBytes() > MESSAGE_BYTES_MAX) {
+            end(tooLarge());
+        }
+    }
+
+    private void accept(WatchResponse response) {
         long[] numbers = response.getEventsList().stream()
                 .mapToLong(event -> event.getKv().getModRevision()).distinct().toArray();
         if (response.getCompactRevision() != 0) {
@@ -244,7 +282,7 @@ public final class Changes
 
     private void add(Spool.Arrival arrival, long reached) {
         try {
-            if (spool.isEmpty() && memoryBytes < MEMORY_BYTES_MAX) {
+            if (!isQueued && spool.isEmpty() && memoryBytes < MEMORY_BYTES_MAX) {
                 keep(arrival);
             } else {
                 spool.add(arrival);
@@ -252,6 +290,7 @@ public final class Changes
             received = reached;
             notifyAll();
         } catch (IOException failed) {
+            hasFullSpool = true;
             end(Calls.notYet(
                     "cannot keep more events in --temp-dir: " + FileErrors.message(failed)));
         }
@@ -266,10 +305,13 @@ public final class Changes
         ended.complete(true);
         StatusRuntimeException failed = Status.fromThrowable(thrown)
                 .asRuntimeException(Status.trailersFromThrowable(thrown));
-        end(Calls.isTooLarge(failed)
-                ? new NeedsSnapshot("the events after revision " + received
-                        + " exceed an eighth of this command's heap")
-                : failed);
+        hasOversizedResponse = Calls.isTooLarge(failed);
+        end(hasOversizedResponse ? tooLarge() : failed);
+    }
+
+    NeedsSnapshot tooLarge() {
+        return new NeedsSnapshot("the events after revision " + received()
+                + " exceed an eighth of this command's heap");
     }
 
     @Override
@@ -286,9 +328,14 @@ public final class Changes
         notifyAll();
     }
 
+    /** Ends the watch. The revisions that have arrived stay readable. */
+    void cancel() {
+        end(Calls.notYet("the watch is closed"));
+    }
+
     @Override
     public void close() {
-        end(Calls.notYet("the watch is closed"));
+        cancel();
         ended.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
         try {
             spool.close();

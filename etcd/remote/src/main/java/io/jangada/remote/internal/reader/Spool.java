@@ -28,6 +28,10 @@ final class Spool implements AutoCloseable {
         return readBytes == writtenBytes;
     }
 
+    long bytes() {
+        return writtenBytes;
+    }
+
     /** If this fails, the earlier responses stay readable. */
     void add(Arrival arrival) throws IOException {
         if (writtenBytes >= bytesMax) {

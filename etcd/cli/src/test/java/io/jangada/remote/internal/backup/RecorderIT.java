@@ -1,0 +1,227 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.remote.internal.backup.FaultyDestination.Fault;
+import io.jangada.remote.internal.backup.Recorder.State;
+import io.jangada.remote.internal.history.HistoryProof;
+import io.jangada.remote.internal.history.Witness;
+import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.restore.Moment;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Idle rounds, takeovers and outages of DEST, round by round on a stepped clock. */
+class RecorderIT extends BackupScenario {
+    private static final int ROUNDS_PER_HEARTBEAT = 24;
+
+    private final List<SteppedRecorder> commands = new ArrayList<>();
+    private SteppedRecorder writer;
+
+    @BeforeEach
+    void startWriter() throws IOException {
+        backUp();
+        writer = start();
+        assertThat(writer.recorder.isWriter()).as("after a clean stop").isTrue();
+        rounds(1, writer);
+    }
+
+    @AfterEach
+    void closeCommands() {
+        commands.forEach(SteppedRecorder::close);
+    }
+
+    @Test
+    void idleDayCostsAtMost2000RequestsAndTheNextWriteHasItsTime() throws IOException {
+        Round idle = writer.observe();
+        for (long round = 0; round < Duration.ofDays(1).dividedBy(SteppedRecorder.ROUND); round++) {
+            site.clock.step(SteppedRecorder.ROUND);
+            long now = site.clock.millis();
+            writer.recorder.observe(ignored -> new Round(idle.revision(), now, now, idle.seen(),
+                    idle.observedHash(), idle.identity()));
+            assertThat(writer.recorder.store()).isEqualTo(State.STORED);
+            writer.recorder.keepUp();
+            writer.upkeep.awaitJob();
+            assertThat(now - writer.job.status().restorable().getTimeMillis())
+                    .as("the age for JangadaBackupTooOld").isLessThan(120_000);
+        }
+        System.out.println("requests of an idle day: " + writer.requestCount());
+        assertThat(writer.requestCount()).isLessThanOrEqualTo(2_000);
+        assertThat(site.linesWith("saved a snapshot")).isGreaterThanOrEqualTo(4);
+
+        rounds(3, writer);
+        SourceState before = source.state();
+        Moment justBefore = now();
+        source.put("a");
+        writer.round();
+        assertThat(site.latest()).isEqualTo(source.state());
+        assertThat(site.restore(justBefore, 0).state()).isEqualTo(before);
+    }
+
+    @Test
+    void eachKindOfChangeGetsOneSegment() {
+        for (Runnable change : changes()) {
+            long before = writer.recorder.last().header().getNumber();
+            change.run();
+            rounds(3, writer);
+            assertThat(writer.recorder.last().header().getNumber()).isEqualTo(before + 1);
+        }
+    }
+
+    private List<Runnable> changes() {
+        return List.of(() -> source.put("a"), () -> source.grant(1, 4_000), () -> source.revoke(1),
+                () -> source.addOrDeleteUser("ana"),
+                () -> member.compact(source.state().revision()));
+    }
+
+    @Test
+    void secondCommandLeavesTheChainToALiveWriterAndRarelyReadsDest() throws IOException {
+        SteppedRecorder second = start();
+        rounds(2 * ROUNDS_PER_HEARTBEAT + 6, second, writer);
+        assertThat(second.requestCount()).isLessThanOrEqualTo(5);
+        for (Runnable change : changes()) {
+            change.run();
+            rounds(4, second, writer);
+        }
+        for (Runnable change : changes()) {
+            change.run();
+            rounds(4, writer, second);
+        }
+        assertThat(second.recorder.isWriter()).isFalse();
+        assertThat(site.linesWith("taking over")).isZero();
+    }
+
+    @Test
+    void missedChangeBringsATakeoverThatKeepsCompactedRevisionsAndTheirTimes() throws IOException {
+        SteppedRecorder second = start();
+        source.grant(1, 4_000);
+        rounds(2, writer, second);
+        source.grant(2, 5_000); // Only the writer sees this lease.
+        writer.round();
+        source.revoke(2);
+        SourceState missed = source.txn(List.of(), List.of("a"), 1);
+        assertThat(second.round()).isEqualTo(State.WAITING);
+        Moment between = now();
+        source.put("a");
+        assertThat(second.round()).isEqualTo(State.WAITING);
+        member.compact(source.state().revision());
+
+        assertThat(second.round()).isEqualTo(State.STORED);
+
+        assertThat(site.restore(between, 0).state()).isEqualTo(missed);
+        assertThat(site.latest()).isEqualTo(source.state());
+        rounds(5, writer, second);
+        assertThat(writer.recorder.isWriter()).isFalse();
+    }
+
+    @Test
+    void missedHeartbeatBringsATakeover() throws IOException {
+        SteppedRecorder second = start();
+        rounds(ROUNDS_PER_HEARTBEAT + 3, second);
+        assertThat(second.recorder.last().header().getNumber())
+                .isGreaterThan(writer.recorder.last().header().getNumber());
+    }
+
+    @Test
+    void afterACleanStopTheNextChangeIsStoredAtOnce() throws IOException {
+        SteppedRecorder second = start();
+        rounds(2, second, writer);
+        writer.recorder.markStop();
+        writer.recorder.store();
+        source.put("a");
+        assertThat(second.round()).isEqualTo(State.STORED);
+        assertThat(site.latest()).isEqualTo(source.state());
+    }
+
+    @Test
+    void revisionsOfSeveralConnectionsWaitForDest() throws IOException {
+        writer.inject(Fault.CUT_OFF);
+        List<SourceState> states = new ArrayList<>();
+        for (int connection = 0; connection < 3; connection++) {
+            states.add(putAndCompact());
+            assertThat(writer.reconnect()).isTrue();
+        }
+        assertStoredAfterTheOutage(states);
+    }
+
+    @Test
+    void memberThatRestartsWhileDestFailsKeepsItsChain() throws IOException {
+        writer.inject(Fault.CUT_OFF);
+        SourceState before = putAndCompact();
+        source.restart();
+        assertThat(writer.reconnect()).isTrue();
+        assertStoredAfterTheOutage(List.of(before, putAndCompact()));
+    }
+
+    @Test
+    void seamsHaveALimitAndNothingIsStoredAfterOneWithOtherContent() throws IOException {
+        Witness foreign;
+        try (OneMember other = OneMember.jangada(folder)) {
+            long revision = new ModelledSource(other).put("other").revision();
+            foreign = new HistoryProof(other.side(), site.files, folder).witness(revision)
+                    .orElseThrow();
+        }
+        Side side = member.side();
+        try (Appender appender = new Appender(writer.job, writer.recorder.last())) {
+            appender.follow(side, () -> Set.of(1L));
+            SourceState proved = source.put("a");
+            appender.add(writer.observe(), side);
+            for (int seam = 0; seam < Seams.COUNT_MAX; seam++) {
+                assertThat(appender.canFollowAgain()).isTrue();
+                appender.addSeam(foreign);
+            }
+            assertThat(appender.canFollowAgain()).isFalse();
+            appender.follow(side, () -> Set.of(2L));
+            source.put("b");
+            appender.add(writer.observe(), side);
+
+            assertThat(appender.flush()).isEqualTo(Appender.Outcome.UNPROVEN);
+
+            assertThat(appender.last().header().getRunsList()).containsExactly(1L);
+            assertThat(appender.leases()).as("the permission for a snapshot").isEmpty();
+            assertThat(site.latest()).isEqualTo(proved);
+        }
+    }
+
+    private SourceState putAndCompact() {
+        SourceState compacted = source.put("a");
+        source.put("a");
+        assertThat(writer.round()).isEqualTo(State.FAILED);
+        member.compact(source.state().revision());
+        return compacted;
+    }
+
+    private void assertStoredAfterTheOutage(List<SourceState> states) throws IOException {
+        writer.inject(Fault.NONE);
+        assertThat(writer.round()).isEqualTo(State.STORED);
+        for (SourceState state : states) {
+            assertThat(site.at(state.revision())).isEqualTo(state);
+        }
+    }
+
+    private SteppedRecorder start() throws IOException {
+        commands.add(new SteppedRecorder(site, member));
+        return commands.getLast();
+    }
+
+    private void rounds(int count, SteppedRecorder... inOrder) {
+        for (int round = 0; round < count; round++) {
+            site.clock.step(SteppedRecorder.ROUND);
+            List.of(inOrder).forEach(SteppedRecorder::round);
+        }
+    }
+
+    private Moment now() {
+        Moment now = new Moment.AtTime(site.clock.millis() + 1, false);
+        site.clock.step(Duration.ofMillis(2));
+        return now;
+    }
+}

@@ -1,0 +1,258 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import com.google.protobuf.ByteString;
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.history.HistoryProof;
+import io.jangada.remote.internal.history.Witness;
+import io.jangada.remote.internal.identity.Identities;
+import io.jangada.remote.internal.reader.Side;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This command's part in one chain: it writes, or it stands by. In both roles it follows the source and buffers all that DEST lacks. So a
+ * takeover keeps the revisions and their times, and the buffer outlasts a connection. For the command's thread.
+ */
+final class Recorder implements AutoCloseable {
+    private final Job job;
+    private final Side source;
+    private final Upkeep upkeep;
+    private final Appender appender;
+    /** The last one that was followed. */
+    private Upkeep.@Nullable Connection connection;
+    private boolean isFollowing;
+    /** Null while this command is the writer. */
+    private @Nullable Takeover takeover;
+    /** Whether the last segment has come from another command while this one stood by. */
+    private boolean hasSeenWriter;
+    private boolean hasFailed;
+    private long snapshotMillis;
+
+    /** The outcome of {@link #store}. */
+    enum State {
+        /** DEST has all changes. */
+        STORED,
+        /** Another command still has time to store the changes. */
+        WAITING,
+        /** DEST has failed. */
+        FAILED,
+        /** This recorder cannot continue, and the command must find the source's chain again. */
+        LOST
+    }
+
+    /** Begins as the writer after {@code last}. */
+    Recorder(Job job, Side source, Upkeep upkeep, Segment.Link last) {
+        this.job = job;
+        this.source = source;
+        this.upkeep = upkeep;
+        appender = new Appender(job, last);
+    }
+
+    /** Stands by, unless the writer of the last segment has stopped or is overdue. */
+    void yieldToLiveWriter() {
+        Takeover rule = new Takeover(last().header(), job.nowMillis(), job.settings().round());
+        if (!rule.isDue()) {
+            takeover = rule;
+            job.status().stored(last().header());
+            job.say("standing by, because the writer of chain " + last().header().getChain()
+                    + " may still run; this command takes over if that one misses a change or a heartbeat");
+        }
+    }
+
+    Segment.Link last() {
+        return appender.last();
+    }
+
+    /** Where the chain will end once the buffered revisions are stored. */
+    BackupHeader tip() {
+        return appender.tip();
+    }
+
+    boolean isWriter() {
+        return takeover == null;
+    }
+
+    /** Returns whether this recorder may follow the source on its new connection. This needs no answer from DEST. */
+    boolean tryResume() {
+        BackupHeader tip = tip();
+        Segment.Link assumed = new Segment.Link(tip.toBuilder().addAllRuns(source.runs()).build(),
+                ByteString.EMPTY);
+        if (!appender.canFollowAgain() || Identities.doubt(tip, source).isPresent()
+                || ChainEnd.at(assumed, source, job.settings().clock())
+                        .state() != ChainState.CURRENT) {
+            return false;
+        }
+        if (source.hasRunSince(tip.getRunsList())) {
+            return true;
+        }
+        if (!isWriter() || !hasBacklog()) {
+            return false; // DEST has the tip, or soon will, so the caller can compare the content there.
+        }
+        Optional<Witness> witness = new HistoryProof(source, job.files(), job.settings().tempDir())
+                .witness(tip.getRevision());
+        witness.ifPresent(appender::addSeam);
+        return witness.isPresent();
+    }
+
+    /** Follows the source on its present connection, until {@link #unfollow}. */
+    void follow() {
+        connection = new Upkeep.Connection(source);
+        isFollowing = true;
+        appender.follow(source, connection::runs);
+    }
+
+    /** The writer also stores its last idle round, so that the chain covers the time up to the source's failure. */
+    void unfollow() {
+        isFollowing = false;
+        if (takeover == null) {
+            appender.addHeartbeat();
+        } else {
+            takeover.sawFailure();
+        }
+        appender.unfollow();
+    }
+
+    /** Adds the round that {@code observer} makes after the given segment; false if there is no memory for it. */
+    boolean observe(Function<BackupHeader, Round> observer) {
+        if (appender.isFull()) {
+            appender.awaitRevision(source.revision(), source);
+            return false;
+        }
+        // The other command's clock may be ahead, which is no step of this command's clock.
+        appender.add(
+                observer.apply(isWriter() ? last().header() : BackupHeader.getDefaultInstance()),
+                source);
+        long newestMillis = job.status().snapshotMillis();
+        if (isWriter() && (appender.isHeartbeatDue() || newestMillis != snapshotMillis)) {
+            appender.addHeartbeat();
+        }
+        snapshotMillis = newestMillis;
+        return true;
+    }
+
+    /** The newest round was the last. */
+    void markStop() {
+        appender.markStop();
+        if (isWriter()) {
+            appender.addHeartbeat();
+        }
+    }
+
+    boolean hasBacklog() {
+        return appender.waitingCount() > 0;
+    }
+
+    /** Stores the changes, or checks that the writer does. Call this at most once a round. */
+    State store() {
+        return takeover == null ? write() : standBy(takeover);
+    }
+
+    /** Starts the snapshots and checks that are due. */
+    void keepUp() {
+        upkeep.maybeRun(last(), isWriter() && isFollowing ? appender::leases : Optional::empty,
+                Objects.requireNonNull(connection));
+    }
+
+    private State write() {
+        Appender.Outcome outcome = appender.flush();
+        if (hasFailed && outcome == Appender.Outcome.STORED) {
+            job.say("writing again at revision " + last().header().getRevision());
+        }
+        hasFailed = outcome == Appender.Outcome.FAILED || outcome == Appender.Outcome.FULL;
+        // A command that has never stored a segment may only be misconfigured, and must not prune for that.
+        if (outcome == Appender.Outcome.FULL || (hasFailed && appender.leases().isPresent())) {
+            upkeep.writeFailed();
+        }
+        return switch (outcome) {
+            case STORED ->
+                connection != null && connection.isOvertaken() ? State.LOST : State.STORED;
+            case FAILED, FULL -> State.FAILED;
+            case UNPROVEN -> State.LOST;
+            case TAKEN -> {
+                takeover = new Takeover(last().header(), job.nowMillis(), job.settings().round());
+                // Another cluster may have taken the number of a new chain.
+                yield last().header().getNumber() == 0 ? State.LOST : State.WAITING;
+            }
+        };
+    }
+
+    private State standBy(Takeover rule) {
+        try {
+            if ((hasBacklog() || rule.isDue()) && !skipStoredRounds(rule)) {
+                return State.LOST;
+            }
+            if (rule.isDue()) {
+                return continuesChain() ? takeOver() : State.LOST;
+            }
+            rule.tick(appender.waitingCount());
+            return hasBacklog() ? State.WAITING : State.STORED;
+        } catch (IOException failed) {
+            rule.sawFailure();
+            job.failed("read " + job.files().destination(), failed);
+            return State.FAILED;
+        }
+    }
+
+    /* Returns false if the chain's end is damaged, or belongs to another source. */
+    private boolean skipStoredRounds(Takeover rule) throws IOException {
+        Chain newer = job.files().chain(last().next().chain(), last().next().number());
+        if (newer.files().isEmpty()) {
+            appender.skipTo(last());
+            return true;
+        }
+        Optional<Segment.Link> end = newer.last()
+                .filter(link -> link.header().getNumber() == newer.lastNumber())
+                .filter(link -> !isFollowing
+                        ? sharesRun(link)
+                        : Identities.doubt(link.header(), source).isEmpty());
+        end.ifPresent(link -> {
+            if (!hasSeenWriter) {
+                job.say("another command appends to chain " + newer.number()
+                        + "; this one takes over when that one stops");
+            }
+            hasSeenWriter = true;
+            job.history().stoodBy();
+            appender.skipTo(link);
+            rule.sawSegment(link.header());
+            job.status().stored(link.header());
+        });
+        return end.isPresent();
+    }
+
+    /* The writer may have moved to a newer chain. A gap does not matter, because this command has buffered the revisions. */
+    private boolean continuesChain() throws IOException {
+        boolean isProved = !hasSeenWriter || sharesRun(last());
+        if (!isFollowing
+                || (isProved && job.files().chainsAfter(last().header().getChain()).isEmpty())) {
+            return isProved;
+        }
+        ChainEnd end = ChainEnd.find(job.files().chains(), source, job);
+        return end.last().equals(last())
+                && (end.state() == ChainState.CURRENT || end.state() == ChainState.GAP);
+    }
+
+    private boolean sharesRun(Segment.Link segment) {
+        return !Collections.disjoint(segment.header().getRunsList(), appender.tip().getRunsList());
+    }
+
+    private State takeOver() {
+        job.say("taking over chain " + last().header().getChain() + " at revision "
+                + last().header().getRevision());
+        takeover = null;
+        hasSeenWriter = false;
+        appender.addHeartbeat();
+        return write();
+    }
+
+    @Override
+    public void close() {
+        appender.close();
+    }
+}

@@ -1,0 +1,59 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.BackupWriter;
+import java.time.Duration;
+
+/**
+ * Decides when a command that stands by reads DEST, and when it takes the chain over. An idle writer is quiet, so a writer counts as dead
+ * only after it has missed a change or a heartbeat. Time passes in rounds, which never take less than their nominal time.
+ */
+final class Takeover {
+    /** Release 0.5.0 does not record its {@code --max-lag}. This is its default. */
+    private static final long UNKNOWN_LAG_MILLIS = 10_000;
+
+    private final long roundMillis;
+    private BackupWriter writer;
+    /** Since the writer's last segment. */
+    private long quietMillis;
+    /** For how long a change has waited since that segment. */
+    private long waitedMillis;
+
+    Takeover(BackupHeader last, long nowMillis, Duration round) {
+        roundMillis = round.toMillis();
+        writer = writerOf(last);
+        quietMillis = Math.max(0, nowMillis - last.getTimeMillis());
+    }
+
+    /** The promises of the command that has written {@code segment}. Release 0.5.0 writes in each round, and needs no heartbeat. */
+    static BackupWriter writerOf(BackupHeader segment) {
+        return segment.getWriter().getNumber() == segment.getNumber()
+                ? segment.getWriter()
+                : BackupWriter.newBuilder().setLagMillis(UNKNOWN_LAG_MILLIS).build();
+    }
+
+    void sawSegment(BackupHeader segment) {
+        writer = writerOf(segment);
+        quietMillis = 0;
+        waitedMillis = 0;
+    }
+
+    /** The failure may have hit the writer too, so the writer gets its whole lag again. */
+    void sawFailure() {
+        quietMillis = Math.min(quietMillis, writer.getHeartbeatMillis());
+        waitedMillis = 0;
+    }
+
+    /** Ends a round after which this many rounds with changes are not stored. */
+    void tick(int waitingCount) {
+        quietMillis += roundMillis;
+        waitedMillis = waitingCount > 0 ? waitedMillis + roundMillis : 0;
+    }
+
+    /** Whether the chain is free, unless DEST has a newer segment. */
+    boolean isDue() {
+        return writer.getHasStopped() || waitedMillis >= writer.getLagMillis()
+                || quietMillis >= writer.getHeartbeatMillis() + writer.getLagMillis();
+    }
+}
