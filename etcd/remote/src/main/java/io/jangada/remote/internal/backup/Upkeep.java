@@ -8,6 +8,8 @@ import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.chain.Span;
+import io.jangada.remote.internal.history.HistoryProof;
+import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.reader.Calls;
@@ -257,12 +259,15 @@ final class Upkeep implements AutoCloseable {
         if (!chains.isEmpty() && chains.getLast().last().isEmpty()) {
             return true; // No intact segment shows its owner, and a restore would take it for the latest.
         }
+        HistoryProof proof = new HistoryProof(source.side, job.files(), job.settings().tempDir());
         for (Chain newer : chains) {
-            if (newer.last().filter(end -> end.header().getCluster() == last.getCluster()
-                    && source.side.hasRunSince(end.header().getRunsList())).isPresent()) {
+            Optional<Doubt> doubt = proof.doubtToAppend(newer);
+            if (doubt.isEmpty()) {
                 return true;
             }
-            source.checkedChain = newer.number();
+            if (doubt.get() != Doubt.NO_SNAPSHOT) { // A new chain's snapshot may still arrive.
+                source.checkedChain = newer.number();
+            }
         }
         return newest.getChain() == last.getChain() && newest.getNumber() > last.getNumber();
     }
