@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.restore;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -19,18 +21,26 @@ import java.util.regex.Pattern;
  * JDK reads the opposite sign, and ignores any daylight saving rule that follows.
  *
  * @param name the abbreviation that TZ defines; empty for a zone of the tz database
- * @param isExact false if TZ has rules that {@code id} lacks
+ * @param isExact false if TZ may have rules that {@code id} lacks
  */
 public record LocalZone(ZoneId id, String name, boolean isExact) {
 
     private static final Pattern POSIX = Pattern.compile(
             ":?([A-Za-z]{3,}|<[-+\\w]{3,}>)([-+]?)(\\d{1,4})(?::(\\d\\d?))?(?::(\\d\\d?))?(.*)");
 
+    static LocalZone of(ZoneId id) {
+        return new LocalZone(id, "", true);
+    }
+
     /** The zone for the variable {@code tz}, which the JDK has read as {@code ofJdk}. */
     static LocalZone of(String tz, ZoneId ofJdk) {
+        String region = tz.isEmpty() ? "UTC" : region(tz.replaceFirst("^:", ""));
+        if (ZoneId.getAvailableZoneIds().contains(region)) {
+            return of(ZoneId.of(region));
+        }
         Matcher parts = POSIX.matcher(tz);
-        if (!parts.matches() || ZoneId.getAvailableZoneIds().contains(tz.replaceFirst("^:", ""))) {
-            return new LocalZone(ofJdk, "", true);
+        if (!parts.matches()) {
+            return new LocalZone(ofJdk, "", false);
         }
         int seconds = 3_600 * number(parts, 3) + 60 * number(parts, 4) + number(parts, 5);
         if (!parts.group(6).isEmpty() || seconds > ZoneOffset.MAX.getTotalSeconds()) {
@@ -39,6 +49,16 @@ public record LocalZone(ZoneId id, String name, boolean isExact) {
         return new LocalZone(
                 ZoneOffset.ofTotalSeconds(parts.group(2).equals("-") ? seconds : -seconds),
                 parts.group(1), true);
+    }
+
+    /* TZ can name a file, such as /etc/localtime, which usually links into the tz database. */
+    private static String region(String name) {
+        try {
+            String target = name.startsWith("/") ? Path.of(name).toRealPath().toString() : name;
+            return target.replaceFirst("^(.*/zoneinfo/)?(posix/)?", "");
+        } catch (IOException ignored) {
+            return name;
+        }
     }
 
     private static int number(Matcher parts, int group) {

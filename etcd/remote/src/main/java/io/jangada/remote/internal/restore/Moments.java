@@ -43,13 +43,15 @@ public record Moments(Clock clock, LocalZone localZone) {
 
     /** Uses the zone of {@code clock}. */
     public Moments(Clock clock) {
-        this(clock, LocalZone.of("", clock.getZone()));
+        this(clock, LocalZone.of(clock.getZone()));
     }
 
     /** Uses the system's clock, and the same zone as {@code date}. */
     public static Moments local() {
-        LocalZone zone = LocalZone.of(System.getenv().getOrDefault("TZ", ""),
-                ZoneId.systemDefault());
+        String tz = System.getenv("TZ");
+        LocalZone zone = tz == null
+                ? LocalZone.of(ZoneId.systemDefault())
+                : LocalZone.of(tz, ZoneId.systemDefault());
         return new Moments(Clock.system(zone.id()), zone);
     }
 

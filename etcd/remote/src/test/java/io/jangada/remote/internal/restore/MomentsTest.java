@@ -52,15 +52,18 @@ class MomentsTest {
             GMT+3,    Wed Jul  1 12:00:00 UTC 2026
             UTC-3:30, 2026-07-01 15:30
             <+03>-3,  2026-07-01 15:00
+            '',       2026-07-01 12:00
+            :Japan,   2026-07-01 21:00
             JST-9,    Wed Jul  1 21:00:00 JST 2026
             """)
-    void offsetInTzCountsWestward(String tz, String noonUtc) {
+    void readsTzAsDateDoes(String tz, String noonUtc) {
         assertThat(withTz(tz).parse(noonUtc)).isEqualTo(moments.parse("2026-07-01T12:00Z"));
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
             'CET-1CEST,M3.5.0,M10.5.0/3', 14:05
+            PST,                          14:05
             GMT+0300,                     14:05
             UTC+3,                        Wed Jul  1 12:00:00 UTC 2026
             """)
