@@ -46,6 +46,12 @@ record Release(String name, int version, Path launcher) {
                 .build();
     }
 
+    /** The release with this name, such as 0.5.0. */
+    static Release named(String name) throws IOException, InterruptedException {
+        return listed().stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow()
+                .build();
+    }
+
     /** All releases, oldest first. */
     static List<Release> all() throws IOException, InterruptedException {
         var releases = new ArrayList<Release>();
