@@ -96,8 +96,14 @@ final class BackupSite implements AutoCloseable {
     }
 
     RunningBackup start(List<String> endpoints, Fault own, BackupSettings flags) {
+        commands.add(startApart(endpoints, own, flags));
+        return commands.getLast();
+    }
+
+    /** Starts a command that does not count as {@link #running}. The caller closes it. */
+    RunningBackup startApart(List<String> endpoints, Fault own, BackupSettings flags) {
         String name = "  command " + ++startCount + ": ";
-        commands.add(new RunningBackup(endpoints, dest,
+        return new RunningBackup(endpoints, dest,
                 death -> new ChainFiles(
                         new FaultyDestination(new DirectoryDestination(dest), call -> {
                             death.at(call);
@@ -105,8 +111,12 @@ final class BackupSite implements AutoCloseable {
                             fault.at(call);
                             readFaults.at(call);
                         }, changes.readLock()), new Progress(line -> note(name + line))),
-                flags));
-        return commands.getLast();
+                flags);
+    }
+
+    /** Whether the command that started last has said a line that begins with {@code words}. */
+    boolean hasNewestSaid(String words) {
+        return linesWith("command " + startCount + ": " + words) > 0;
     }
 
     List<RunningBackup> running() {

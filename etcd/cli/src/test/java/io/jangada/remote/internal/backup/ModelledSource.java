@@ -34,6 +34,7 @@ final class ModelledSource {
     private final Set<String> users = new HashSet<>();
     private Channel channel;
     private long revision = 1;
+    private long compactRevision;
     private int valueCount;
 
     /** The member must have no keys and leases yet. */
@@ -63,18 +64,42 @@ final class ModelledSource {
         }
         revision += hasChanged ? 1 : 0;
         for (String key : putKeys) {
-            KeyValue old = keys.getOrDefault(key,
-                    KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key))
-                            .setCreateRevision(revision).build());
             ByteString value = ByteString.copyFromUtf8("v" + valueCount++);
-            keys.put(key, old.toBuilder().setValue(value).setLease(lease).setModRevision(revision)
-                    .setVersion(old.getVersion() + 1).build());
-            txn.addSuccessBuilder().getRequestPutBuilder().setKey(old.getKey()).setValue(value)
+            store(key, value, lease);
+            txn.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8(key))
+                    .setValue(value)
                     .setLease(lease);
         }
         assertThat(KVGrpc.newBlockingStub(channel).txn(txn.build()).getHeader().getRevision())
                 .isEqualTo(revision);
         return state();
+    }
+
+    /** Checks that another client has put exactly these values and leases, in one transaction. */
+    void expectPuts(List<KeyValue> puts) {
+        revision += puts.isEmpty() ? 0 : 1;
+        puts.forEach(put -> store(put.getKey().toStringUtf8(), put.getValue(), put.getLease()));
+        SourceState actual = SourceState.of(member);
+        assertThat(actual.keys().keySet()).containsExactlyInAnyOrderElementsOf(keys.keySet());
+        assertThat(actual).isEqualTo(state());
+    }
+
+    private void store(String key, ByteString value, long lease) {
+        KeyValue old = keys.getOrDefault(key,
+                KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key))
+                        .setCreateRevision(revision).build());
+        keys.put(key, old.toBuilder().setValue(value).setLease(lease).setModRevision(revision)
+                .setVersion(old.getVersion() + 1).build());
+    }
+
+    void compact(long upTo) {
+        member.compact(upTo);
+        compactRevision = upTo;
+    }
+
+    /** The last compaction since the last restore; 0 if there is none. */
+    long compactRevision() {
+        return compactRevision;
     }
 
     void grant(long id, long ttlSeconds) {
@@ -112,6 +137,7 @@ final class ModelledSource {
         member.restore(file, bump);
         channel = member.asRoot();
         revision = content.revision() + (member.side().isEtcd34() ? 0 : bump);
+        compactRevision = 0;
         keys.clear();
         keys.putAll(content.keys());
         leases.clear();

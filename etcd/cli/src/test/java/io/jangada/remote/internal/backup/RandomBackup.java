@@ -1,34 +1,36 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.grpc.Status;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** One run of {@link RandomBackupsIT}. It leaves some kinds of faults out, so that they cannot excuse the refusals that others cause. */
 final class RandomBackup {
     private static final int PHASES = 8;
-    private static final int LEASES = 8;
+    private static final Duration SHORT_KEEP = Duration.ofSeconds(2);
+    /** The retention of a command that has no right to apply it to production's chains. */
+    private static final Duration OTHER_KEEP = Duration.ofMillis(200);
 
     private enum Harm {
-        KILL, STOP, SECOND_COMMAND, FULL, CUT_OFF, LOST_ANSWERS, DAMAGE, REMOVAL, CLOCK_FORWARD, CLOCK_BACK, RESTART, RESTORE
+        KILL, STOP, SECOND_COMMAND, FULL, CUT_OFF, LOST_ANSWERS, DAMAGE, REMOVAL, CLOCK_FORWARD, CLOCK_BACK, RESTART, RESTORE, SECOND_COMMAND_WITH_OTHER_FLAGS, DRILL, OLD_FILES_DELETED, OLD_FILES_ARCHIVED, NO_DELETIONS, CUT_DOWNLOADS, QUIET_RESTART, IDLE, UNDO
     }
 
     private final OneMember member;
@@ -37,6 +39,9 @@ final class RandomBackup {
     private final SplittableRandom random;
     private final SourceHistory history = new SourceHistory();
     private final RestoreChecks checks;
+    private final RandomWrites writes;
+    private final RandomFileFaults files;
+    private final Duration keep;
     private final List<Harm> harms;
 
     RandomBackup(OneMember member, BackupSite site, SplittableRandom random) {
@@ -47,10 +52,16 @@ final class RandomBackup {
             member.addUsers();
         }
         source = new ModelledSource(member);
-        Duration keep = Duration.ofSeconds(random.nextBoolean() ? 2 : 20);
+        keep = random.nextBoolean() ? SHORT_KEEP : Duration.ofHours(1);
         site.schedule(Duration.ofMillis(random.nextInt(200, 3_000)), keep);
         checks = new RestoreChecks(site, history, keep, random.split());
-        harms = Stream.of(Harm.values()).filter(harm -> harm == Harm.KILL || random.nextInt(5) < 3)
+        writes = new RandomWrites(source, history, site.clock, random.split());
+        files = new RandomFileFaults(site, checks, random.split());
+        String only = System.getProperty("jangada.faults");
+        harms = Stream.of(Harm.values())
+                .filter(harm -> only == null
+                        ? harm == Harm.UNDO || random.nextBoolean()
+                        : harm.name().matches(only))
                 .toList();
     }
 
@@ -59,19 +70,48 @@ final class RandomBackup {
         history.add(source.state(), 0);
         site.start(member);
         for (int phase = 0; phase < PHASES; phase++) {
-            sendRequests();
+            writes.sendSome();
             for (int count = random.nextInt(4); count > 0; count--) {
                 inject(harms.get(random.nextInt(harms.size())));
-                sendRequests();
+                writes.sendSome();
                 checks.tryAny(source.state().revision());
             }
-            site.note("DEST works; the source is at revision " + source.state().revision());
-            site.inject(Fault.NONE);
-            checks.checkReported(this::settle, source.state());
+            heal();
+            checks.checkReported();
+        }
+        checks.checkAll();
+        if (keep.equals(SHORT_KEEP)) {
+            requirePruning();
         }
         requireRecovery();
         return checks + ", faults: " + site.linesWith("fault: ") + ", deletions: "
-                + site.linesWith("deleted the old");
+                + site.linesWith("deleted the old") + ", undos: "
+                + site.linesWith("the undo equals");
+    }
+
+    private BackupHeader heal() {
+        site.note("DEST works; the source is at revision " + source.state().revision());
+        site.inject(Fault.NONE);
+        return report();
+    }
+
+    private BackupHeader report() {
+        return checks.addReport(this::settle, source.state());
+    }
+
+    private BackupHeader checkLatest() throws IOException {
+        BackupHeader report = report();
+        checks.checkLatest();
+        return report;
+    }
+
+    /* Leaves one command, which has stored the present and will not be killed. */
+    private BackupHeader calmDown() {
+        site.inject(Fault.NONE);
+        site.running().stream().filter(RunningBackup::isDoomed).forEach(RunningBackup::close);
+        supervised().stream().skip(1).forEach(RunningBackup::close);
+        writes.put("calm");
+        return heal();
     }
 
     private BackupHeader settle() {
@@ -82,43 +122,6 @@ final class RandomBackup {
     private List<RunningBackup> supervised() {
         List<RunningBackup> running = site.running();
         return running.isEmpty() ? List.of(site.start(member)) : running;
-    }
-
-    private void sendRequests() {
-        for (int count = random.nextInt(20); count > 0; count--) {
-            change(this::sendRequest);
-        }
-    }
-
-    private void change(Runnable request) {
-        long sentMillis = site.clock.millis();
-        request.run();
-        history.add(source.state(), sentMillis);
-    }
-
-    private void sendRequest() {
-        long id = 1L + random.nextInt(LEASES);
-        long lease = source.state().leases().containsKey(id) ? id : 0;
-        int group = random.nextInt(4);
-        List<String> keys = random.ints(random.nextInt(1, 4), 0, 5).distinct()
-                .mapToObj(key -> group + "/" + key).toList();
-        switch (random.nextInt(16)) {
-            case 0 -> Calls.unless(Status.Code.OUT_OF_RANGE, () -> {
-                member.compact(Math.max(1, source.state().revision() - random.nextInt(6)));
-                return true;
-            });
-            case 1 -> source.addOrDeleteUser("user" + group);
-            case 2, 3, 4 -> {
-                if (lease == 0) {
-                    source.grant(id, ModelledSource.TTL_SECONDS + random.nextInt(1_000));
-                } else {
-                    source.revoke(id);
-                }
-            }
-            case 5, 6 -> source.txn(keys, List.of(), 0);
-            case 7, 8 -> source.txn(List.of((group + 1) + "/"), keys, lease);
-            default -> source.txn(List.of(), keys, lease);
-        }
     }
 
     private void inject(Harm harm) throws IOException {
@@ -137,7 +140,12 @@ final class RandomBackup {
                     throw new IOException("Connection reset");
                 }
             });
-            case DAMAGE, REMOVAL -> harmFile(harm);
+            case NO_DELETIONS -> refuseDeletions();
+            case DAMAGE -> files.damageOne();
+            case REMOVAL -> files.deleteOne();
+            case OLD_FILES_DELETED -> files.deleteOld(ageFiles());
+            case OLD_FILES_ARCHIVED -> files.archiveOld(ageFiles());
+            case CUT_DOWNLOADS -> files.cutDownloads();
             case CLOCK_FORWARD -> site.clock.step(clockStep());
             case CLOCK_BACK -> {
                 Duration step = clockStep();
@@ -147,7 +155,124 @@ final class RandomBackup {
             }
             case RESTART -> source.restart();
             case RESTORE -> restoreSource();
+            case QUIET_RESTART -> restartQuietly();
+            case SECOND_COMMAND_WITH_OTHER_FLAGS -> startWithOtherFlags();
+            case DRILL -> drill();
+            case IDLE -> idle();
+            case UNDO -> undo();
         }
+    }
+
+    /* Leaves a reported revision that the newest snapshot lacks. */
+    private BackupHeader ageFiles() {
+        calmDown();
+        writes.put("newer");
+        source.compact(source.state().revision());
+        writeUntilSnapshot();
+        return report();
+    }
+
+    private void refuseDeletions() throws IOException {
+        site.inject(Fault.NO_DELETIONS);
+        writeUntilSnapshot();
+        checkLatest();
+    }
+
+    private void restartQuietly() throws IOException {
+        long chain = calmDown().getChain();
+        if (random.nextBoolean()) {
+            site.stopAll();
+        }
+        source.restart();
+        writes.put("restarted");
+        long next = checkLatest().getChain();
+        if (!checks.isDamaged(chain)) {
+            assertThat(next).as("the chain after a restart").isEqualTo(chain);
+        }
+    }
+
+    /* If the machine pauses, the new command may begin as the writer. Then its retention applies. */
+    private void startWithOtherFlags() {
+        calmDown();
+        RunningBackup first = supervised().getFirst();
+        AtomicBoolean hasWritten = new AtomicBoolean();
+        site.start(List.of(member.endpoint()),
+                call -> hasWritten.compareAndSet(false, call.hasCreated("segment")), otherFlags());
+        writeUntil("a second command",
+                () -> hasWritten.get() || site.hasNewestSaid("another command"));
+        if (hasWritten.get()) {
+            site.note("  the second command began as the writer");
+            checks.shortened(OTHER_KEEP);
+        }
+        if (random.nextBoolean()) {
+            first.close();
+        }
+        writeUntilSnapshot();
+    }
+
+    private BackupSettings otherFlags() {
+        return new BackupSettings(BackupSite.LAG.multipliedBy(random.nextInt(1, 4)),
+                Duration.ofMillis(500), OTHER_KEEP, site.folder, site.clock);
+    }
+
+    /* The copy's command starts while the copy may still equal production, whose command may be down. */
+    private void drill() throws IOException {
+        calmDown();
+        if (random.nextInt(3) == 0) {
+            site.stopAll();
+        }
+        try (OneMember copy = member.copy(random.nextBoolean() ? 0 : 1_000_000);
+                RunningBackup command = site.startApart(List.of(copy.endpoint()), Fault.NONE,
+                        otherFlags())) {
+            SourceState first = SourceState.of(copy);
+            site.settle(copy.side(), () -> List.of(command));
+            copy.put("drill", "");
+            checks.addCopy(site.settle(copy.side(), () -> List.of(command)).getChain(),
+                    List.of(first, SourceState.of(copy)));
+            if (random.nextBoolean()) {
+                checkLatest();
+            }
+        }
+        site.note("  the drill has ended");
+        checkLatest();
+    }
+
+    /* The check restores times inside the idle spell. */
+    private void idle() throws IOException {
+        heal();
+        long endMillis = site.clock.millis() + BackupSite.LAG.toMillis() * random.nextInt(5, 30);
+        site.await("the end of an idle spell", () -> site.clock.millis() > endMillis);
+        writes.put("awake");
+        report();
+        checks.checkReported();
+    }
+
+    /* The second undo meets the keys of the first one. */
+    private void undo() throws IOException {
+        for (int count = 0; count < 2; count++) {
+            writes.sendSome();
+            new RandomUndo(member, site, writes, random).run(heal().getChain(),
+                    checks::isBackedUp);
+        }
+    }
+
+    private void writeUntilSnapshot() {
+        long count = site.linesWith("saved a snapshot");
+        writeUntil("a snapshot", () -> site.linesWith("saved a snapshot") > count);
+    }
+
+    private void writeUntil(String what, BooleanSupplier condition) {
+        site.await(what, () -> {
+            supervised();
+            writes.put("busy");
+            return condition.getAsBoolean();
+        });
+    }
+
+    /* Neither a drill nor a refused deletion may stop the retention for good. */
+    private void requirePruning() {
+        Path segment = site.dest.resolve(FileName.of(calmDown(), FileName.Kind.SEGMENT).toString());
+        writeUntil("the deletion of " + segment, () -> Files.notExists(segment));
     }
 
     /* Waits until a command has met the fault. */
@@ -161,37 +286,13 @@ final class RandomBackup {
                 throw failed;
             }
         });
-        site.await("a failed call", () -> hasStruck.get() || site.running().isEmpty());
+        writeUntil("a failed call", hasStruck::get);
     }
 
     private Duration clockStep() {
         return random.nextBoolean()
                 ? Duration.ofMillis(random.nextInt(300))
                 : Duration.ofHours(random.nextInt(1, 10_000));
-    }
-
-    /* Prefers the newest files, on which the command depends. */
-    private void harmFile(Harm harm) throws IOException {
-        FileName.Kind kind = List.of(FileName.Kind.MANIFEST, FileName.Kind.SNAPSHOT,
-                FileName.Kind.SEGMENT, FileName.Kind.SEGMENT).get(random.nextInt(4));
-        int skipped = random.nextBoolean() ? 0 : random.nextInt(10);
-        List<FileName> names = site.names().reversed().stream().filter(name -> name.kind() == kind)
-                .toList();
-        if (names.isEmpty()) {
-            return;
-        }
-        FileName file = names.get(skipped % names.size());
-        site.note("  of " + file);
-        checks.damaged(file);
-        try {
-            if (harm == Harm.DAMAGE) {
-                site.damage(file.toString());
-            } else {
-                Files.delete(site.dest.resolve(file.toString()));
-            }
-        } catch (NoSuchFileException ignored) {
-            // Retention was faster.
-        }
     }
 
     private void restoreSource() throws IOException {
@@ -211,24 +312,22 @@ final class RandomBackup {
         site.note("  to revision " + restored.get().state().revision() + " + " + bump);
         long sentMillis = site.clock.millis();
         source.restore(restored.get().file(), restored.get().state(), bump);
-        history.add(source.state(), sentMillis);
+        history.addRestored(source.state(), sentMillis);
         source.state().leases().forEach((id, ttl) -> {
             if (ttl < ModelledSource.TTL_SECONDS) {
-                change(() -> source.revoke(id)); // It could expire during the test.
+                writes.change(() -> source.revoke(id)); // It could expire during the test.
             }
         });
         while (passesUnseen && source.state().revision() <= oldRevision) {
-            change(() -> source.put("again"));
+            writes.put("again");
         }
     }
 
     /* Damage within a file stays unnoticed until the next snapshot makes that file unnecessary. */
     private void requireRecovery() throws IOException {
-        change(() -> source.put("last"));
-        settle();
+        writes.put("last");
         List<BackupSite.Restored> latest = new ArrayList<>();
         site.await("a restorable latest state", () -> {
-            supervised();
             assertDoesNotThrow(this::latest).filter(one -> one.state().equals(source.state()))
                     .ifPresent(latest::add);
             return !latest.isEmpty();
@@ -237,11 +336,14 @@ final class RandomBackup {
         source.restore(latest.getFirst().file(), source.state(), 0);
     }
 
-    /* After a restore of the source, the user may have to name the chain. */
+    /* After a drill or a restore of the source, the user may have to name the chain. */
     private Optional<BackupSite.Restored> latest() throws IOException {
+        long chain = settle().getChain();
         try {
             return Optional.of(site.restore(new Moment.Latest(),
-                    site.linesWith("fault: RESTORE") > 0 ? site.names().getLast().chain() : 0));
+                    site.linesWith("fault: RESTORE") + site.linesWith("fault: DRILL") > 0
+                            ? chain
+                            : 0));
         } catch (CommandFailure refused) {
             site.files.progress().ifNews(List.of(refused.text()),
                     List.of(refused.text() + refused.details()));

@@ -3,6 +3,7 @@ package io.jangada.remote.internal.backup;
 
 import io.jangada.remote.internal.migrate.OneMember;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -14,7 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Backs up etcd (even seeds) or Jangada under random requests and faults, and compares restores with a model. {@code -Djangada.runs} sets
- * the number of seeds. A seed does not fix the timing, so a failure prints all steps.
+ * the number of seeds, and {@code -Djangada.faults} selects faults by a regular expression.
+ * A seed does not fix the timing, so a failure prints all steps.
  */
 @Tag("thorough")
 @Tag("backups")
@@ -34,7 +36,8 @@ class RandomBackupsIT {
             try {
                 System.out.println("seed " + seed + ": "
                         + new RandomBackup(member, site, new SplittableRandom(seed)).run());
-            } catch (AssertionError | RuntimeException failed) {
+            } catch (AssertionError | RuntimeException | IOException failed) {
+                Files.writeString(folder.resolve("steps.log"), site + "\n" + failed);
                 throw new AssertionError("seed " + seed + ": " + failed + "\n" + site, failed);
             }
         }

@@ -3,18 +3,16 @@ package io.jangada.remote.internal.backup;
 
 import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.chain.FileName;
+import io.jangada.remote.internal.destination.UnreadableFileException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
-import java.nio.file.AccessDeniedException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Archived files and cut downloads, as an object store has them. Thread-safe. */
 final class ReadFaults implements Fault {
-    static final String ARCHIVED = "InvalidObjectState";
-
     private final Set<String> archived = ConcurrentHashMap.newKeySet();
     private final Set<String> cutOnce = ConcurrentHashMap.newKeySet();
 
@@ -31,7 +29,7 @@ final class ReadFaults implements Fault {
     @Override
     public void at(FaultyDestination.Call call) throws IOException {
         if (call.method().equals("read") && archived.contains(call.name())) {
-            throw new AccessDeniedException(call.name(), null, ARCHIVED);
+            throw UnreadableFileException.archived("InvalidObjectState");
         }
         if (call.method().equals("delete") && call.isDone()) {
             archived.remove(call.name());

@@ -23,6 +23,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.function.Executable;
 
 /** Restores random moments. Once a command has reported a moment as restorable, only an injected fault or its age excuses a refusal. */
 final class RestoreChecks {
@@ -31,13 +33,17 @@ final class RestoreChecks {
 
     private final BackupSite site;
     private final SourceHistory history;
-    private final Duration keep;
+    private Duration keep;
     private final SplittableRandom random;
     private final List<Report> reports = new ArrayList<>();
     private final Set<Long> damagedChains = new HashSet<>();
+    private final Set<Long> copyChains = new HashSet<>();
+    private final List<SourceState> copyStates = new ArrayList<>();
     private final Map<String, Integer> outcomes = new TreeMap<>();
     /** The clock has stepped back after the earlier reports, so it has shown their times twice. */
     private int firstExactReport;
+    /** The test has deleted or archived files that the earlier reports may need. */
+    private int firstKeptReport;
 
     /**
      * A moment that a command has reported as restorable.
@@ -46,7 +52,11 @@ final class RestoreChecks {
      * @param breakCount how often a command had begun to watch, or the clock had stepped
      */
     private record Report(BackupHeader header, SourceState state, int index, long nanos,
-            long breakCount) {}
+            long breakCount) {
+        long ageMillis() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+        }
+    }
 
     RestoreChecks(BackupSite site, SourceHistory history, Duration keep, SplittableRandom random) {
         this.keep = keep;
@@ -63,11 +73,79 @@ final class RestoreChecks {
         firstExactReport = reports.size();
     }
 
-    /** Waits for the next report, and checks it, an earlier one, and moments between two reports. */
-    void checkReported(Supplier<BackupHeader> settle, SourceState present) throws IOException {
+    /** A writer with this explicit {@code --keep} has run. */
+    void shortened(Duration shorter) {
+        keep = shorter;
+    }
+
+    /** A drill's copy has had these states, and has recorded them in {@code chain}. */
+    void addCopy(long chain, List<SourceState> states) throws IOException {
+        copyChains.add(chain);
+        copyStates.addAll(states);
+        assertThat(chain).as("the copy's chain").isNotEqualTo(reports.getLast().header.getChain());
+        assertThat(site.restore(new Moment.Latest(), chain).state()).isEqualTo(states.getLast());
+    }
+
+    boolean isDamaged(long chain) {
+        return damagedChains.contains(chain);
+    }
+
+    /** Whether the chain of the last report must have all history since {@code revision}. */
+    boolean isBackedUp(long revision) {
+        return reports.stream()
+                .anyMatch(report -> report.header.getChain() == reports.getLast().header.getChain()
+                        && report.state.revision() <= revision && !mayBeGone(report));
+    }
+
+    /** Runs {@code loss}. The present must still restore. If a moment inside the retention is gone, verify must say so. */
+    void loseOldFiles(BackupHeader present, Executable loss) throws IOException {
+        List<Report> kept = reports.stream().filter(report -> !mayBeGone(report)).toList();
+        assertDoesNotThrow(loss);
+        firstKeptReport = reports.size();
+        restore(new Moment.Latest(), present.getChain(), 0,
+                refusal -> isDamaged(present.getChain()));
+        for (Report report : kept) {
+            if (restore(new Moment.AtRevision(report.state.revision()), report.header.getChain(), 0,
+                    refusal -> true).isEmpty()) {
+                assertThat(!site.verify().isEmpty() || isExpired(report))
+                        .as("verify notices the loss of revision %d", report.state.revision())
+                        .isTrue();
+                outcomes.merge("losses noticed", 1, Integer::sum);
+                return;
+            }
+        }
+    }
+
+    /** Checks all reports again. If the test has harmed no file, verify must pass. */
+    void checkAll() throws IOException {
+        for (Report report : reports) {
+            restore(new Moment.AtRevision(report.state.revision()), report.header.getChain(), 0,
+                    refusal -> mayBeGone(report));
+        }
+        if (!hasHarmedFiles()) {
+            assertThat(site.verify()).as("the problems that verify finds").isEmpty();
+        }
+    }
+
+    private boolean hasHarmedFiles() {
+        return !damagedChains.isEmpty() || firstKeptReport > 0;
+    }
+
+    /** Waits for the next report, and returns it. */
+    BackupHeader addReport(Supplier<BackupHeader> settle, SourceState present) {
         long nanos = System.nanoTime();
         long breakCount = breakCount();
         reports.add(new Report(settle.get(), present, history.markObserved(), nanos, breakCount));
+        return reports.getLast().header;
+    }
+
+    /** Checks that the last report is the latest state. */
+    void checkLatest() throws IOException {
+        require(new Moment.Latest(), reports.getLast());
+    }
+
+    /** Checks the last report, an earlier one, and moments between the last two. */
+    void checkReported() throws IOException {
         checkReport(reports.size() - 1);
         checkReport(random.nextInt(reports.size()));
         if (reports.size() > 1) {
@@ -76,7 +154,8 @@ final class RestoreChecks {
     }
 
     private long breakCount() {
-        return site.linesWith("continuing chain") + site.linesWith("fault: CLOCK");
+        return site.linesWith("continuing chain") + site.linesWith("taking over chain")
+                + site.linesWith("fault: CLOCK");
     }
 
     private void checkReport(int number) throws IOException {
@@ -107,22 +186,44 @@ final class RestoreChecks {
                 damagedChains.contains(chain) ? 0 : since.index,
                 refusal -> isExcused(refusal, since));
         // The newest chain may still lack its snapshot.
-        restore(moment, 0, 0, refusal -> named.isEmpty() || isExcused(refusal, since)
-                || (site.linesWith("beginning chain") > 1 && refusal.contains("Choose a chain"))
-                || (moment instanceof Moment.Latest
-                        && site.linesWith("beginning chain " + (chain + 1)) > 0));
+        Optional<Restored> unnamed = restore(moment, 0, 0,
+                refusal -> named.isEmpty() || isExcused(refusal, since)
+                        || (refusal.contains("Choose a chain") && mayBeAmbiguous(moment))
+                        || (moment instanceof Moment.Latest
+                                && site.linesWith("beginning chain " + (chain + 1)) > 0));
+        if (moment instanceof Moment.Latest && since.equals(reports.getLast())
+                && !isDamaged(chain)) {
+            unnamed.ifPresent(latest -> assertThat(latest.state()).as("the latest state")
+                    .isEqualTo(since.state));
+        }
         return named;
     }
 
+    /* Chains of one history can overlap, but they have only one latest state. */
+    private boolean mayBeAmbiguous(Moment moment) {
+        return site.linesWith("beginning chain") > 1
+                && (!(moment instanceof Moment.Latest) || hasHarmedFiles()
+                        || Stream.of("RESTORE", "RESTART", "DRILL")
+                                .anyMatch(harm -> site.linesWith("fault: " + harm) > 0));
+    }
+
     private boolean isExcused(String refusal, Report since) {
-        long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since.nanos);
         if (refusal.contains("did not follow")) {
-            return breakCount() > since.breakCount || ageMillis > PAUSE_MILLIS
+            return breakCount() > since.breakCount || since.ageMillis() > PAUSE_MILLIS
                     || site.linesWith("fault: SECOND_COMMAND") > 0;
         }
-        // The recorded time of a snapshot is that of an earlier round, so the real age has some slack.
-        return damagedChains.contains(since.header.getChain()) || (ageMillis > keep.toMillis() / 2
-                && site.clock.highestMillis() - since.header.getTimeMillis() > keep.toMillis());
+        return mayBeGone(since);
+    }
+
+    private boolean mayBeGone(Report report) {
+        return isDamaged(report.header.getChain()) || reports.indexOf(report) < firstKeptReport
+                || isExpired(report);
+    }
+
+    /* The recorded time of a snapshot is that of an earlier round, so the real age has some slack. */
+    private boolean isExpired(Report report) {
+        return report.ageMillis() > keep.toMillis() / 2
+                && site.clock.highestMillis() - report.header.getTimeMillis() > keep.toMillis();
     }
 
     /** Restores a moment that no command may have reported. */
@@ -137,15 +238,21 @@ final class RestoreChecks {
                 chains.isEmpty() || random.nextBoolean()
                         ? 0
                         : chains.get(random.nextInt(chains.size())).number(),
-                0, refusal -> true);
+                0, refusal -> true).filter(restored -> history.has(restored.state()));
     }
 
     private Optional<Restored> restore(Moment moment, long chain, int indexMin,
             Predicate<String> isExcused) throws IOException {
         try {
             Restored restored = site.restore(moment, chain);
-            assertDoesNotThrow(() -> history.check(restored, moment, indexMin),
-                    moment + " of chain " + chain);
+            if (!history.has(restored.state())
+                    && copyStates.stream().anyMatch(restored.state()::hasKeysOf)) {
+                assertThat(copyChains.contains(chain) || (chain == 0 && isExcused.test("")))
+                        .as("%s of chain %d may be a drill's copy", moment, chain).isTrue();
+            } else {
+                assertDoesNotThrow(() -> history.check(restored, moment, indexMin),
+                        moment + " of chain " + chain);
+            }
             outcomes.merge("restored", 1, Integer::sum);
             return Optional.of(restored);
         } catch (CommandFailure refused) {

@@ -50,6 +50,11 @@ final class RunningBackup implements AutoCloseable {
         halfCallsLeft.accumulateAndGet(halfCalls, Math::min);
     }
 
+    /** Whether {@link #killAfter} was called. */
+    boolean isDoomed() {
+        return halfCallsLeft.get() <= Integer.MAX_VALUE;
+    }
+
     private void maybeDie(FaultyDestination.Call call) throws IOException {
         long left = halfCallsLeft.getAndDecrement();
         if (left > 0) {

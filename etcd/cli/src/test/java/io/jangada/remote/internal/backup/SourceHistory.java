@@ -22,10 +22,26 @@ final class SourceHistory {
     private final List<Long> madeMillis = new ArrayList<>();
     /** The indexes of the states that a whole round has seen. */
     private final NavigableSet<Integer> observed = new TreeSet<>();
+    private int restoreIndex;
 
     void add(SourceState state, long sentMillis) {
         states.add(state);
         madeMillis.add(sentMillis);
+    }
+
+    /** Adds the first state after a restore of the source. */
+    void addRestored(SourceState state, long sentMillis) {
+        restoreIndex = states.size();
+        add(state, sentMillis);
+    }
+
+    /** The states since the last restore of the source, the oldest first. */
+    List<SourceState> sinceRestore() {
+        return List.copyOf(states.subList(restoreIndex, states.size()));
+    }
+
+    boolean has(SourceState state) {
+        return states.stream().anyMatch(state::hasKeysOf);
     }
 
     void clockSteppedBackTo(long millis) {
