@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.interceptor.Context;
@@ -14,7 +15,7 @@ import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.services.s3.model.S3Exception;
-import software.amazon.awssdk.utils.IoUtils;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
  * Gets credentials from one source, and renews them when the store rejects them. Thread-safe: the current session is replaced atomically.
@@ -27,7 +28,7 @@ final class S3Credentials implements AwsCredentialsProvider, ExecutionIntercepto
             "TokenRefreshRequired");
 
     private final CredentialSource source;
-    private final AtomicReference<Session> current = new AtomicReference<>();
+    private final AtomicReference<@Nullable Session> current = new AtomicReference<>();
 
     /** A provider, and the credentials that it returned last. */
     private record Session(AwsCredentialsProvider provider, AwsCredentials last) {}
@@ -63,7 +64,7 @@ final class S3Credentials implements AwsCredentialsProvider, ExecutionIntercepto
             return credentials;
         } finally {
             if (!isKept) {
-                IoUtils.closeIfCloseable(provider, null);
+                release(provider);
             }
         }
     }
@@ -89,7 +90,13 @@ final class S3Credentials implements AwsCredentialsProvider, ExecutionIntercepto
         Session session = current.get();
         if (session != null && isRejected.test(session.last())
                 && current.compareAndSet(session, null)) {
-            IoUtils.closeIfCloseable(session.provider(), null);
+            release(session.provider());
+        }
+    }
+
+    private static void release(AwsCredentialsProvider provider) {
+        if (provider instanceof SdkAutoCloseable closeable) {
+            closeable.close();
         }
     }
 

@@ -25,8 +25,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class S3CredentialsTest {
     private static final String ROLE = "arn:aws:iam::123456789012:role/backup";
     private static final String KEYS = "aws_access_key_id = other\naws_secret_access_key = hidden\n";
+    /** The SDK hides a failed renewal unless it knows the code as a permanent one. */
     private static final Response STS_REFUSAL = new Response(400,
-            "<ErrorResponse><Error><Code>InvalidIdentityToken</Code><Message>bad: hidden</Message></Error></ErrorResponse>");
+            "<ErrorResponse><Error><Code>StsFailure</Code><Message>bad: hidden</Message></Error></ErrorResponse>");
 
     @RegisterExtension
     final ScriptedCloud cloud = new ScriptedCloud();
@@ -58,7 +59,7 @@ class S3CredentialsTest {
 
         assertThatThrownBy(destination::folders)
                 .hasMessageEndingWith(
-                        "AWS_WEB_IDENTITY_TOKEN_FILE gives no credentials: InvalidIdentityToken: bad: ***");
+                        "AWS_WEB_IDENTITY_TOKEN_FILE gives no credentials: StsFailure: bad: ***");
         cloud.sts = working;
         destination.folders();
         destination.folders();
@@ -103,9 +104,9 @@ class S3CredentialsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"400, ExpiredToken, 2200, InvalidIdentityToken",
-        "403, InvalidAccessKeyId, 2200, InvalidIdentityToken",
-        "403, AccessDenied, 2000, InvalidIdentityToken", "403, AccessDenied, 2200, AccessDenied"})
+    @CsvSource({"400, ExpiredToken, 2200, StsFailure",
+        "403, InvalidAccessKeyId, 2200, StsFailure",
+        "403, AccessDenied, 2000, StsFailure", "403, AccessDenied, 2200, AccessDenied"})
     void failedRenewalIsNamedOnceTheKeysStopWorking(int status, String code, int expiryYear,
             String named) throws IOException {
         useWebIdentity();
