@@ -15,11 +15,16 @@ import io.jangada.api.etcd.SnapshotRequest;
 import io.jangada.api.etcd.SnapshotResponse;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
+import io.jangada.api.etcd.WatchCreateRequest;
+import io.jangada.api.etcd.WatchGrpc;
+import io.jangada.api.etcd.WatchRequest;
+import io.jangada.api.etcd.WatchResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A member whose responses a test sets. Member 1 leads. */
@@ -28,6 +33,9 @@ final class ScriptedMember implements AutoCloseable {
     volatile Status read = Status.OK;
     volatile List<String> errors = List.of();
     volatile Consumer<StreamObserver<SnapshotResponse>> snapshot = out -> {};
+    volatile long revision;
+    volatile BiConsumer<WatchCreateRequest, StreamObserver<WatchResponse>> watch = (request,
+            out) -> {};
     private final Server server;
     private final String endpoint;
 
@@ -38,7 +46,9 @@ final class ScriptedMember implements AutoCloseable {
                     @Override
                     public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
                         if (read.isOk() || request.getSerializable()) {
-                            out.onNext(RangeResponse.getDefaultInstance());
+                            out.onNext(RangeResponse.newBuilder()
+                                    .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                                    .build());
                             out.onCompleted();
                         } else {
                             out.onError(read.asException());
@@ -58,6 +68,22 @@ final class ScriptedMember implements AutoCloseable {
                         ((ServerCallStreamObserver<SnapshotResponse>) out)
                                 .setOnCancelHandler(() -> snapshotCancelled.complete(true));
                         snapshot.accept(out);
+                    }
+                }).addService(new WatchGrpc.WatchImplBase() {
+                    @Override
+                    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
+                        return new StreamObserver<>() {
+                            @Override
+                            public void onNext(WatchRequest request) {
+                                watch.accept(request.getCreateRequest(), out);
+                            }
+
+                            @Override
+                            public void onError(Throwable cancelled) {}
+
+                            @Override
+                            public void onCompleted() {}
+                        };
                     }
                 }).build().start();
         endpoint = "127.0.0.1:" + server.getPort();
