@@ -80,6 +80,21 @@ class UpkeepIT extends BackupScenario {
     }
 
     @Test
+    void commandThatStandsByReportsTheRecordedPeriodAndKeepsIt() throws IOException {
+        backUpADay();
+        try (Command command = new Command(6, 0, Fault.NONE)) {
+            command.round(Optional.empty());
+            assertThat(Duration.ofMillis(command.job.status().keepMillis())).hasHours(100);
+            command.job.history().stoodBy();
+            command.round(Optional.empty());
+            assertThat(site.linesWith("never shortens")).isOne();
+            command.write(8, HOUR);
+        }
+        assertThat(site.linesWith("changing the retention")).isZero();
+        assertThat(count("delete", "")).isZero();
+    }
+
+    @Test
     void fullDestinationIsPrunedWithOneDownload() throws IOException {
         backUpADay();
         try (Command command = new Command(6, 0, Fault.FULL)) {

@@ -12,6 +12,7 @@ import io.jangada.remote.internal.retention.Lineage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Decides which retention record this command writes into its segments. Thread-safe: one lock. */
 final class HistoryRecord {
@@ -50,22 +51,22 @@ final class HistoryRecord {
     /** The period that this command applies after the end of {@code chain}; 0 if it must delete nothing. Logs each new decision. */
     synchronized long keepMillis(ChainFacts chain) {
         long recorded = chain.keepMillis();
-        long wanted = settings.keep().map(Duration::toMillis).orElse(recorded);
-        if (hasStoodBy && !chain.hasPeriod()) {
-            notice("keeping all files, because this command stood by and DEST records no retention period. To set one, restart it with --keep");
-            return 0;
-        }
-        if (hasStoodBy && wanted < recorded) {
-            notice("keeping " + Coverage.periodText(recorded) + " as DEST records, not "
-                    + Coverage.periodText(wanted)
-                    + ": a command that stood by never shortens the retention. To shorten it, stop all commands and start one with --keep");
-            return recorded;
+        long wanted = wantedMillis(chain);
+        Optional<String> refusal = refusal(chain);
+        if (refusal.isPresent()) {
+            notice(refusal.get());
+            return chain.hasPeriod() ? recorded : 0;
         }
         if (chain.hasPeriod() && wanted != recorded) {
             notice("changing the retention period from " + Coverage.periodText(recorded) + " to "
                     + Coverage.periodText(wanted));
         }
         return wanted;
+    }
+
+    /** Warns while this command stands by, if its own period would not apply after {@code last}. */
+    synchronized void explainTakeover(BackupHeader last) {
+        refusal(ChainFacts.of(last)).ifPresent(this::notice);
     }
 
     /** Lets the next segment of {@code chain} record these starts. */
@@ -83,6 +84,24 @@ final class HistoryRecord {
         return proposal.chain() == chain.number() && proposal.from().equals(chain.starts())
                 ? proposal.to()
                 : chain.starts();
+    }
+
+    private long wantedMillis(ChainFacts chain) {
+        return settings.keep().map(Duration::toMillis).orElse(chain.keepMillis());
+    }
+
+    /* Why this command may not apply the period that it wants. */
+    private Optional<String> refusal(ChainFacts chain) {
+        if (!hasStoodBy || (chain.hasPeriod() && wantedMillis(chain) >= chain.keepMillis())) {
+            return Optional.empty();
+        }
+        String kept = chain.hasPeriod()
+                ? Coverage.periodText(chain.keepMillis()) + " as DEST records, not "
+                        + Coverage.periodText(wantedMillis(chain))
+                : "all files, because DEST records no period";
+        return Optional
+                .of("keeping " + kept + ": a command that stood by never shortens the retention."
+                        + " To set it, stop all commands, and start one with --keep");
     }
 
     private void notice(String line) {

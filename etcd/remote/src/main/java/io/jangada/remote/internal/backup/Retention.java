@@ -61,7 +61,7 @@ final class Retention {
             Promises promises = new Promises(inventory);
             // Only the writer reports losses: it may be deleting files during this listing.
             job.status().hasHistory(promises.oldestMillis(promises.next(own, Map.of(), 0)),
-                    job.history().keepMillis(own), 0);
+                    own.hasPeriod() ? own.keepMillis() : 0, 0);
         });
     }
 
@@ -77,6 +77,9 @@ final class Retention {
         ChainFacts own = inventory.chain(last.getChain()).orElseThrow(
                 () -> new IOException("chain " + last.getChain() + " has lost its files"));
         keepMillis = job.history().keepMillis(own);
+        if (keepMillis == 0) {
+            job.say("deleting no old files until you restart this command with --keep");
+        }
         Expiry expiry = new Expiry(inventory, own, job.nowMillis());
         cuts = keepMillis == 0
                 ? Map.of()

@@ -169,6 +169,7 @@ final class Upkeep implements AutoCloseable {
 
     private void runAsStandby(BackupHeader last) {
         writing = null;
+        job.history().explainTakeover(last);
         retention.dropEvidence();
         if (isCheckDue(last) || (isSnapshotDue(last) && last.getNumber() != checked.getNumber())) {
             attempt(checkPause, "check " + job.files().destination(), () -> {
