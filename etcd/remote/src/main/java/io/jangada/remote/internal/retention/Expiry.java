@@ -4,7 +4,6 @@ package io.jangada.remote.internal.retention;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupRetention;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

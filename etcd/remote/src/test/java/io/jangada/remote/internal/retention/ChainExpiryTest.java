@@ -12,11 +12,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The rare stories that {@link RandomExpiryTest} does not tell. Production has run for 20 hours, and keeps 10. */
-class ExpiryTest {
+class ChainExpiryTest {
     private final ModelDestination dest = new ModelDestination();
     private final ModelChain first = dest.begin(10);
 
-    ExpiryTest() throws IOException {
+    ChainExpiryTest() throws IOException {
         first.run(20);
     }
 
