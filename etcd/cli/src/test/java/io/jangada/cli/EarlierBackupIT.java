@@ -2,14 +2,19 @@
 package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.jangada.api.etcd.RangeResponse;
+import com.google.common.io.Resources;
+import io.jangada.api.mvcc.KeyValue;
+import io.jangada.harness.FreePorts;
 import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.Polling;
 import io.jangada.remote.internal.migrate.OneMember;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EarlierBackupIT {
     private final Path folder;
     private final Path dest;
-    private final List<RangeResponse> states = new ArrayList<>();
 
     EarlierBackupIT(@TempDir Path folder) {
         this.folder = folder;
@@ -50,21 +54,33 @@ class EarlierBackupIT {
 
     private void backUp(Release release, OneMember member, String words) throws IOException {
         member.put("between the commands", release.name());
+        String metrics = "127.0.0.1:" + FreePorts.reserve(1).getFirst();
         try (LoggedProcess run = start(release, "run", "--endpoints=" + member.endpoint(),
-                "--max-lag=1s", "--dial-timeout=20s", "--command-timeout=1m")) {
+                "--metrics-address=" + metrics, "--max-lag=1s", "--dial-timeout=20s",
+                "--command-timeout=1m")) {
             run.says(words);
-            member.put("turn " + states.size(), release.name());
-            states.add(member.keys());
+            long revision = member.put("during " + metrics, release.name());
+            Polling.until(run::output, Polling.PATIENCE,
+                    () -> restorableRevision(metrics) == revision);
             assertThat(run.stop()).as(run::output).isZero();
         }
     }
 
+    private static long restorableRevision(String metrics) {
+        String name = "jangada_backup_restorable_revision ";
+        return assertDoesNotThrow(() -> Resources.readLines(
+                URI.create("http://" + metrics + "/metrics").toURL(), StandardCharsets.UTF_8))
+                .stream().filter(line -> line.startsWith(name))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length()))).sum();
+    }
+
     private void assertRestores(Release release, OneMember member) throws IOException {
+        List<KeyValue> keys = member.keys().getKvsList();
         Path file = folder.resolve(release.name() + ".db");
         output(release, "restore", "--to-file=" + file);
         member.restore(file, 0);
         assertThat(member.keys().getKvsList()).as("the keys that %s restores", release)
-                .isEqualTo(states.getLast().getKvsList());
+                .isEqualTo(keys);
     }
 
     private String output(Release release, String command, String... flags) throws IOException {
