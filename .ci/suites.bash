@@ -18,7 +18,7 @@ own_files() {
       echo verification/{proof,harness} etcd/remote "$cli/internal/migrate" "$server/internal/services/StandbyService.java" "$server/apply/StandbyApplier.java" \
         etcd/cli/src/test/java/io/jangada/remote "$cli_tests/EarlierMoveIT.java"
       ;;
-    backups) echo etcd/{cli,remote,bbolt} "$server/backup" docs/server/backups.md ;;
+    backups) echo etcd/{cli,remote,bbolt} "$server/backup" docs/server/{backups,undo}.md ;;
     older-upgrades)
       echo config/releases.txt verification/build-release docs/upgrading.md "$server/apply/ApplyRules.java" \
         "$cli_tests"/{OlderUpgradesIT,RandomUpgradesIT,RandomUpgrade,NewClusterIT,DemoIT,OperatingPageIT}.java \
@@ -26,7 +26,7 @@ own_files() {
         "$cli_tests"/{MixedCluster,Release,ReleaseCache,LargeRequests,BulkKeys,Ledger,PacedLoad,Calls,Logins}.java
       ;;
     packages)
-      echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate,backup,undo} docs/server/{kubeadm,moving,disasters}.md \
+      echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate,backup,undo} docs/server/{kubeadm,moving,disasters,undo}.md \
         etcd/remote verification/build-release
       ;;
     browser) echo verification/console-test "$server/console" etcd/server/src/main/resources "$cli/demo" ;;
