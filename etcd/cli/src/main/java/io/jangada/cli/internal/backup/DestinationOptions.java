@@ -36,7 +36,11 @@ public final class DestinationOptions {
 
     /** Opens an existing destination. The caller closes it. */
     public Destination open(String dest) throws IOException {
-        return open(dest, ignored -> {});
+        return open(dest, notice -> {
+            if (notice.startsWith("warning: ")) {
+                System.err.println(notice);
+            }
+        });
     }
 
     private Destination open(String dest, Consumer<String> notices) throws IOException {

@@ -102,6 +102,22 @@ record CredentialSource(String name, Supplier<AwsCredentialsProvider> providers)
                 .orElse("default");
     }
 
+    /** A warning if this source is the host's, although a setting suggests that the operator meant another one. */
+    Optional<String> warning() {
+        if (!name.equals(INSTANCE) && !name.startsWith("AWS_CONTAINER_")) {
+            return Optional.empty();
+        }
+        return Stream
+                .<SystemSetting>of(ProfileFileSystemSetting.AWS_PROFILE,
+                        SdkSystemSetting.AWS_ROLE_ARN,
+                        ProfileFileSystemSetting.AWS_SHARED_CREDENTIALS_FILE)
+                .filter(setting -> setting.getStringValue().filter(value -> !value.isBlank())
+                        .isPresent())
+                .filter(setting -> !"default".equals(setting.getStringValueOrThrow()))
+                .findFirst().map(setting -> setting.environmentVariable()
+                        + " is set, but gives no credentials; using " + name);
+    }
+
     /** Names this source and the reason. The result has no cause, because the SDK's messages may quote secrets. */
     SdkClientException failure(RuntimeException failed) {
         String message = name + " gives no credentials: " + CredentialErrors.reason(failed);

@@ -52,6 +52,7 @@ public final class S3Destination implements Destination {
             CredentialSource source = CredentialSource.configured();
             client = S3Clients.create(settings, source, http);
             notices.accept("S3 credentials come from " + source.name());
+            source.warning().ifPresent(text -> notices.accept("warning: " + text));
         } catch (SdkClientException | UncheckedIOException | IllegalArgumentException
                 | IllegalStateException invalid) {
             throw CommandFailure.badArguments(

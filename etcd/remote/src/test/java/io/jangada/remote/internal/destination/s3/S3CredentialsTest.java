@@ -69,6 +69,18 @@ class S3CredentialsTest {
     }
 
     @Test
+    void profileWithoutKeysGetsAWarning() throws IOException {
+        ScriptedCloud.useProfiles(folder, "[profile ops]\nregion = eu-west-3\n");
+        System.setProperty("aws.profile", "ops");
+
+        assertThat(CredentialSource.configured().warning())
+                .contains("AWS_PROFILE is set, but gives no credentials; using the instance role");
+
+        useWebIdentity();
+        assertThat(CredentialSource.configured().warning()).isEmpty();
+    }
+
+    @Test
     void tokenGoesToTheConfiguredStsWithoutARegion() throws IOException {
         useWebIdentity();
 
