@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.FileName;
+import io.jangada.remote.internal.destination.UnreadableFileException;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Brings about each {@link ChainState}. */
@@ -23,6 +26,34 @@ class ChainStatesIT extends BackupScenario {
         }
         assertSecondChain(backUp(), ChainState.NONE);
         assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
+    }
+
+    @Test
+    void deniedReadsBeginNoChain() throws IOException {
+        backUp();
+        site.inject(call -> {
+            if (call.method().equals("read")) {
+                throw UnreadableFileException.denied("AccessDenied");
+            }
+        });
+        site.start(member);
+        site.awaitLine("AccessDenied");
+        site.inject(FaultyDestination.Fault.NONE);
+
+        assertThat(site.settle(member).getChain()).isEqualTo(1);
+    }
+
+    @Test
+    void archivedPeriodIsNotReplacedByTheDefault() throws IOException {
+        backUp();
+        site.names().forEach(site.readFaults::archive);
+
+        site.start(List.of(member.endpoint()), FaultyDestination.Fault.NONE,
+                new BackupSettings(BackupSite.LAG, BackupSite.NEVER, Optional.empty(), 0, folder,
+                        site.clock));
+
+        assertThat(site.settle(member).getRetention().getKeepMillis())
+                .isGreaterThan(BackupSite.NEVER.toMillis());
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.jangada.remote.internal.backup;
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.identity.Doubt;
@@ -31,6 +32,7 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
     /** Finds the source's chain. If no member has run since its end, this compares the content, which can take as long as a restore. */
     static ChainEnd find(List<Chain> chains, Side source, Job job) throws IOException {
         Optional<Chain> own = likeliest(chains, source);
+        requireNoDenial(chains.subList(own.map(chains::indexOf).orElse(0), chains.size()));
         if (own.isEmpty()) {
             return new ChainEnd(ChainState.NONE,
                     new Segment.Link(BackupHeader.getDefaultInstance(), ByteString.EMPTY), "");
@@ -45,6 +47,20 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
                 .doubtToAppend(own.get())
                 .map(doubt -> doubted(last, doubt))
                 .orElseGet(() -> proved(last, source, job.settings().clock()));
+    }
+
+    /* A missing permission is no reason for a new chain: the operator can grant it, and the old chain then continues. */
+    private static void requireNoDenial(List<Chain> candidates) throws IOException {
+        for (Chain chain : candidates) {
+            var denial = chain
+                    .damageOf(
+                            new FileName(chain.number(), chain.lastNumber(), FileName.Kind.SEGMENT))
+                    .filter(damage -> damage.isUnreadable() && !damage.isArchived());
+            if (denial.isPresent()) {
+                throw new IOException(
+                        denial.get().getMessage() + ". Allow that read, or use another DEST");
+            }
+        }
     }
 
     /* Clusters with the same flags have the same ID. So a chain with the source's identity comes before a newer one. */

@@ -4,6 +4,7 @@ package io.jangada.remote.internal.backup;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupStart;
 import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.reader.Progress;
 import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.retention.ChainFacts;
@@ -16,6 +17,8 @@ import java.util.Optional;
 
 /** Decides which retention record this command writes into its segments. Thread-safe: one lock. */
 final class HistoryRecord {
+    private static final Duration UNLIMITED = Duration.ofDays(36_500);
+
     private final BackupSettings settings;
     private final Progress progress;
     private boolean hasStoodBy;
@@ -39,6 +42,19 @@ final class HistoryRecord {
     void inherit(BackupHeader.Builder first, List<Chain> chains) throws IOException {
         Inventory inventory = Inventory.read(chains);
         first.setRetention(new Lineage(inventory, first.getCluster()).inheritedBy(first.build()));
+        long newestAncestor = first.getRetention().getAncestry().getLastSegmentsMap().keySet()
+                .stream().max(Long::compare).orElse(0L);
+        boolean isPeriodHidden = chains.stream()
+                .filter(chain -> chain.number() > newestAncestor
+                        && inventory.unreadable().containsKey(chain.number()))
+                .anyMatch(chain -> chain.damage().stream()
+                        .anyMatch(DamagedFileException::isUnreadable));
+        if (isPeriodHidden && settings.keep().isEmpty()) {
+            first.getRetentionBuilder().setKeepMillis(UNLIMITED.toMillis());
+            progress.say(
+                    "keeping all files, because the recorded retention period is in an unreadable chain."
+                            + " To set it, restart this command with --keep");
+        }
     }
 
     /** Updates the record in {@code next}, which is a copy of the last segment's header with the next number. */

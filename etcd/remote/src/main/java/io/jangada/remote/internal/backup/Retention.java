@@ -147,6 +147,10 @@ final class Retention {
     /** Prunes a destination that refuses the segment after {@code last}, unless another command has written that segment. */
     void freeSpace(BackupHeader last) throws IOException {
         plan(last);
+        if (expired.isEmpty()) {
+            job.say("no file has expired. If DEST is full, add space, or restart this command with a --keep"
+                    + " that is shorter than the history in \"backup list\", minus one --snapshot-interval");
+        }
         if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {
             delete();
             // A killed command may have left half a snapshot.
