@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The requests that stores with different features get. */
 @Tag("slow")
-class S3DestinationTest {
+class BucketDestinationTest {
     private static final Response OK = new Response(200, "");
     private static final Destination.Content SMALL = out -> out.write(1);
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The choice, renewal and failures of credentials. */
 @Tag("slow")
-class S3CredentialsTest {
+class BucketCredentialsTest {
     private static final String ROLE = "arn:aws:iam::123456789012:role/backup";
     private static final String KEYS = "aws_access_key_id = other\naws_secret_access_key = hidden\n";
     /** The SDK hides a failed renewal unless it knows the code as a permanent one. */
@@ -33,7 +33,7 @@ class S3CredentialsTest {
     final ScriptedCloud cloud = new ScriptedCloud();
     private final Path folder;
 
-    S3CredentialsTest(@TempDir Path folder) {
+    BucketCredentialsTest(@TempDir Path folder) {
         this.folder = folder;
     }
 
