@@ -6,10 +6,12 @@ import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.FileName.Kind;
 import io.jangada.remote.internal.identity.Kinship;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The chains that a moment can mean. A restore proceeds only if there is exactly one.
@@ -28,7 +30,12 @@ final class ChainChoice {
 
     /** Sorts {@code chains}, the oldest first, into branches. */
     static ChainChoice among(List<Chain> chains) throws IOException {
-        Chain.loadEnds(chains);
+        try {
+            Chain.loadEnds(chains);
+        } catch (IOException failed) {
+            throw new IOException(
+                    FileErrors.message(failed) + ". To read only one chain, add --chain", failed);
+        }
         ChainChoice choice = new ChainChoice(archivedPast(chains));
         for (Chain chain : chains.subList(choice.archived.size(), chains.size())) {
             // A failed first write can leave a chain that never had any content.
@@ -76,7 +83,7 @@ final class ChainChoice {
         branches.sort(Comparator.comparingLong(branch -> branch.getFirst().number()));
     }
 
-    /** Why the chains do not form one readable branch, in words. */
+    /** Why the chains may not form one readable branch, in words. */
     List<String> doubts() throws IOException {
         List<String> doubts = new ArrayList<>();
         if (!archived.isEmpty()) {
@@ -89,7 +96,24 @@ final class ChainChoice {
                     .filter(chain -> chain.number() < first.number()).toList().getLast();
             new Succession(before, first).doubt().ifPresent(doubts::add);
         }
+        for (List<Chain> branch : branches) {
+            lastAssumption(branch).ifPresent(doubts::add);
+        }
         return doubts;
+    }
+
+    /* Release 0.5.0 began a chain at each full restart, so a refusal here would hit most of its backups. */
+    private static Optional<String> lastAssumption(List<Chain> branch) throws IOException {
+        for (int i = branch.size() - 1; i > 0; i--) {
+            Chain older = branch.get(i - 1);
+            if (older.last().isPresent() && Kinship.of(older, branch.get(i)) == Kinship.UNKNOWN) {
+                return Optional.of("assuming that chain " + branch.get(i).number()
+                        + " continues chain " + older.number()
+                        + ", because release 0.5.0 did not record the source. If it is from a drill, use --chain "
+                        + older.number());
+            }
+        }
+        return Optional.empty();
     }
 
     /** The chains that {@code moment} can mean, the oldest first. */
@@ -132,6 +156,11 @@ final class ChainChoice {
             if (older.getLast().number() > own.getFirst().number()
                     || new Succession(older.getLast(), own.getFirst()).mayOverlap()) {
                 rivals.add(older.getLast());
+            }
+        }
+        for (List<Chain> newer : branches.subList(branches.indexOf(own) + 1, branches.size())) {
+            if (new Succession(own.getFirst(), newer.getFirst()).hasEarlierSource()) {
+                rivals.add(newer.getFirst());
             }
         }
         return rivals;

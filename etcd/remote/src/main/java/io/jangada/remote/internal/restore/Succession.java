@@ -5,6 +5,7 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.identity.Kinship;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +18,10 @@ record Succession(Chain older, Chain newer) {
 
     /** Why the newer chain may not continue the older one, in words; empty if it does. */
     Optional<String> doubt() throws IOException {
+        if (older.last().isEmpty() && sameSourceChains().contains(older.number())
+                && lastSegmentAtStart() >= older.lastNumber()) {
+            return Optional.empty();
+        }
         if (older.last().isEmpty() || newer.first().isEmpty() || newer.last().isEmpty()) {
             return because("one of them has no readable segment");
         }
@@ -64,6 +69,17 @@ record Succession(Chain older, Chain newer) {
                 && (end.getRevision() != Long.parseLong(seen.group(2))
                         || end.getRecordedMillis() > start().getRecordedMillis());
         return hasChanged || end.getTimeMillis() > start().getTimeMillis();
+    }
+
+    /** Whether the source of the newer chain was recorded before the older chain began. Those earlier chains may have expired. */
+    boolean hasEarlierSource() throws IOException {
+        return sameSourceChains().stream().anyMatch(number -> number < older.number());
+    }
+
+    private List<Long> sameSourceChains() throws IOException {
+        return newer.first().isEmpty()
+                ? List.of()
+                : start().getRetention().getAncestry().getSameSourceList();
     }
 
     private boolean skipsRevisions() throws IOException {

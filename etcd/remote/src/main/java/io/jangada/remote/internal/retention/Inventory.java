@@ -30,7 +30,7 @@ public record Inventory(List<ChainFacts> chains, Map<Long, String> unreadable) {
         unreadable = Map.copyOf(unreadable);
     }
 
-    /** Reads the manifests and the last segment of each chain. Blocks. */
+    /** Reads the manifests and the last segment of each chain. A chain without segments counts as missing. Blocks. */
     public static Inventory read(List<Chain> listed) throws IOException {
         List<ChainFacts> chains = new ArrayList<>();
         Map<Long, String> unreadable = new HashMap<>();
@@ -40,7 +40,8 @@ public record Inventory(List<ChainFacts> chains, Map<Long, String> unreadable) {
             if (last.isPresent() && chain.damage().stream().noneMatch(one -> one.isUnreadable()
                     && one.file().number() > last.get().header().getNumber())) {
                 chains.add(new ChainFacts(last.get().header(), snapshots(chain), complete(chain)));
-            } else {
+            } else if (chain.files().keySet().stream()
+                    .anyMatch(file -> file.kind() == Kind.SEGMENT)) {
                 unreadable.put(chain.number(), chain.problems().getLast());
             }
         }

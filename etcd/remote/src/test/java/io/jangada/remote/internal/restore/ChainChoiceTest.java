@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupSource;
+import io.jangada.api.internal.BackupStart;
 import io.jangada.remote.internal.destination.UnreadableFileException;
 import io.jangada.remote.internal.restore.MadeUpBackup.Writer;
+import io.jangada.remote.internal.retention.Inventory;
+import io.jangada.remote.internal.retention.Promises;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -123,7 +126,35 @@ class ChainChoiceTest {
         Writer third = production.fork().begin().append(2, 1).fork().begin().append(2, 1);
 
         assertThat(backup.restore(LATEST)).isEqualTo(third.end());
-        assertThat(backup.lines).isEmpty();
+        assertThat(backup.lines).singleElement().asString().contains("assuming that chain 3",
+                "--chain 2");
+    }
+
+    @Test
+    void drillGainsNoTrustWhenProductionsChainExpires() throws IOException {
+        Writer drill = production.with(source("production", 5)).fork().with(source("drill", 2))
+                .begin().append(1, 1);
+        successorOf(production.append(5, 1));
+        backup.store.objects.headMap("chain-000002").clear();
+
+        backup.assertRefuses(drill.time(), "Choose a chain");
+    }
+
+    @Test
+    void chainWithoutSegmentsDoesNotBlockItsSuccessor() throws IOException {
+        Writer next = successorOf(production);
+        backup.store.objects.keySet().removeIf(name -> name.matches("chain-000001/.*segment.gz"));
+
+        assertThat(backup.restore(LATEST)).isEqualTo(next.end());
+        assertThat(new Promises(Inventory.read(backup.files.chains()))
+                .losses(List.of(BackupStart.newBuilder().setChain(1).setSnapshot(1).build())))
+                .hasSize(1);
+    }
+
+    private static Writer successorOf(Writer older) throws IOException {
+        long chain = older.header.getChain();
+        return older.fork().with(header -> header.getRetentionBuilder().getAncestryBuilder()
+                .addSameSource(chain).putLastSegments(chain, older.header.getNumber())).begin();
     }
 
     @Test
