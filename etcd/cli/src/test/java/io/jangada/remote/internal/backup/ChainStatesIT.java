@@ -48,12 +48,25 @@ class ChainStatesIT extends BackupScenario {
         backUp();
         site.names().forEach(site.readFaults::archive);
 
-        site.start(List.of(member.endpoint()), FaultyDestination.Fault.NONE,
+        assertThat(periodWithoutAFlag(member)).isGreaterThan(BackupSite.NEVER);
+    }
+
+    @Test
+    void clusterWithAnotherIdGetsTheRecordedPeriod() throws IOException {
+        backUp();
+
+        try (OneMember other = OneMember.jangada(folder)) {
+            assertThat(periodWithoutAFlag(other)).isEqualTo(BackupSite.NEVER);
+        }
+    }
+
+    private Duration periodWithoutAFlag(OneMember cluster) {
+        site.start(List.of(cluster.endpoint()), FaultyDestination.Fault.NONE,
                 new BackupSettings(BackupSite.LAG, BackupSite.NEVER, Optional.empty(), 0, folder,
                         site.clock));
-
-        assertThat(site.settle(member).getRetention().getKeepMillis())
-                .isGreaterThan(BackupSite.NEVER.toMillis());
+        BackupHeader last = site.settle(cluster);
+        site.stopAll();
+        return Duration.ofMillis(last.getRetention().getKeepMillis());
     }
 
     @Test

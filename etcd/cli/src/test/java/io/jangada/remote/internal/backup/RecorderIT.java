@@ -123,6 +123,20 @@ class RecorderIT extends BackupScenario {
     }
 
     @Test
+    void newcomerKeepsThePeriodIfTheWriterDiesBeforeItsNextSegment() throws IOException {
+        SteppedRecorder second = new SteppedRecorder(site, member, Duration.ofDays(1));
+        commands.add(second);
+
+        source.put("a");
+        rounds(3, second);
+
+        assertThat(second.recorder.isWriter()).isTrue();
+        assertThat(
+                Duration.ofMillis(second.recorder.last().header().getRetention().getKeepMillis()))
+                .hasDays(7);
+    }
+
+    @Test
     void missedHeartbeatBringsATakeover() throws IOException {
         SteppedRecorder second = start();
         rounds(ROUNDS_PER_HEARTBEAT + 3, second);
@@ -208,7 +222,7 @@ class RecorderIT extends BackupScenario {
     }
 
     private SteppedRecorder start() throws IOException {
-        commands.add(new SteppedRecorder(site, member));
+        commands.add(new SteppedRecorder(site, member, Duration.ofDays(7)));
         return commands.getLast();
     }
 

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/** A {@link Recorder} with the default flags, whose rounds a test runs one by one. */
+/** A {@link Recorder} with the default lag, whose rounds a test runs one by one. */
 final class SteppedRecorder implements AutoCloseable {
     static final Duration ROUND = Duration.ofSeconds(5);
 
@@ -25,14 +25,14 @@ final class SteppedRecorder implements AutoCloseable {
     private volatile FaultyDestination.Fault fault = FaultyDestination.Fault.NONE;
 
     /** Continues chain 1 as a new command does. */
-    SteppedRecorder(BackupSite site, OneMember member) throws IOException {
+    SteppedRecorder(BackupSite site, OneMember member, Duration keep) throws IOException {
         var counted = new FaultyDestination(site.files.destination(), call -> {
             requestCount.addAndGet(call.isDone() ? 0 : 1);
             fault.at(call);
         }, new ReentrantReadWriteLock().readLock());
         job = new Job(new ChainFiles(counted, site.files.progress()),
                 new BackupSettings(ROUND.multipliedBy(2),
-                        Duration.ofHours(6), Duration.ofDays(7), site.job().settings().tempDir(),
+                        Duration.ofHours(6), keep, site.job().settings().tempDir(),
                         site.clock),
                 new BackupStatus());
         side = member.side();

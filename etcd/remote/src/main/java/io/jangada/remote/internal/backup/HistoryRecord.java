@@ -33,7 +33,7 @@ final class HistoryRecord {
         this.progress = progress;
     }
 
-    /** Another command writes. From now on, this one never shortens the period, even in a later chain. */
+    /** Another command may be writing. From now on, this one never shortens the period, even in a later chain. */
     synchronized void stoodBy() {
         hasStoodBy = true;
     }

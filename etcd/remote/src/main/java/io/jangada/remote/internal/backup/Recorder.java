@@ -9,6 +9,7 @@ import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.retention.ChainFacts;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Objects;
@@ -60,6 +61,10 @@ final class Recorder implements AutoCloseable {
         Takeover rule = new Takeover(last().header(), job.nowMillis(), job.settings().round());
         if (!rule.isDue()) {
             takeover = rule;
+            // Release 0.5.0 marks no stop, so each upgrade stands by. If it still runs, its next round shows that.
+            if (ChainFacts.of(last().header()).hasPeriod()) {
+                job.history().stoodBy();
+            }
             job.status().stored(last().header());
             job.say("standing by, because the writer of chain " + last().header().getChain()
                     + " may still run; this command takes over if that one misses a change or a heartbeat");

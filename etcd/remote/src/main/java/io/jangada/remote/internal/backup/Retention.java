@@ -149,7 +149,8 @@ final class Retention {
         plan(last);
         if (expired.isEmpty()) {
             job.say("no file has expired. If DEST is full, add space, or restart this command with a --keep"
-                    + " that is shorter than the history in \"backup list\", minus one --snapshot-interval");
+                    + " that is shorter than the history in \"backup list\", minus one --snapshot-interval."
+                    + " That spares the chains that may have another source, so copy those elsewhere and remove them");
         }
         if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {
             delete();

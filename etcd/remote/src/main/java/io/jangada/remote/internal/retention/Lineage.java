@@ -56,8 +56,10 @@ public final class Lineage {
                 }
             }
         }
+        // A restore with another token changes the cluster ID.
+        List<ChainFacts> others = chains.isEmpty() ? inventory.chains() : chains;
         return BackupRetention.newBuilder().setAncestry(ancestry).addAllStarts(starts.values())
-                .setKeepMillis(inheritedKeepMillis(related.isEmpty() ? chains : related,
+                .setKeepMillis(inheritedKeepMillis(related.isEmpty() ? others : related,
                         ancestry.getSameSourceList()))
                 .build();
     }
