@@ -141,7 +141,8 @@ class UndoKubernetesIT {
                         shop.folder().resolve("backups").toString()))
                 .toList();
         assertThat(commands).hasSize(2);
-        String revision = Pattern.compile("--at (\\d+)")
+        String revision = Pattern
+                .compile("(?:this deleted the Namespace|still terminating).* --at (\\d+)")
                 .matcher(run(shop.plane(), commands.getFirst())).results().findFirst().orElseThrow()
                 .group(1);
         return Programs.run(exitCode,

@@ -30,6 +30,7 @@ final class MeddlingProxy implements AutoCloseable {
     private final EtcdClient member;
     private final Consumer<Object> afterRequest;
     private final Server server;
+    private volatile boolean dropsProgress;
 
     MeddlingProxy(String endpoint, Consumer<Object> afterRequest) throws IOException {
         this.afterRequest = afterRequest;
@@ -45,10 +46,36 @@ final class MeddlingProxy implements AutoCloseable {
         builder.addService(new WatchGrpc.WatchImplBase() {
             @Override
             public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
-                return WatchGrpc.newStub(member.channel()).watch(out);
+                return filtered(WatchGrpc.newStub(member.channel()).watch(out));
             }
         });
         server = builder.permitKeepAliveTime(1, TimeUnit.SECONDS).build().start();
+    }
+
+    /** Drops progress requests, as etcd's gRPC proxy does. */
+    void dropProgressRequests() {
+        dropsProgress = true;
+    }
+
+    private StreamObserver<WatchRequest> filtered(StreamObserver<WatchRequest> requests) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(WatchRequest request) {
+                if (!dropsProgress || !request.hasProgressRequest()) {
+                    requests.onNext(request);
+                }
+            }
+
+            @Override
+            public void onError(Throwable thrown) {
+                requests.onError(thrown);
+            }
+
+            @Override
+            public void onCompleted() {
+                requests.onCompleted();
+            }
+        };
     }
 
     private <Q, A> void forward(ServerServiceDefinition.Builder service,

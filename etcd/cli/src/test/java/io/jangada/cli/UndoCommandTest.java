@@ -75,7 +75,8 @@ class UndoCommandTest {
 
         assertThat(scene.undo(1, at, "--yes"))
                 .contains("changed later: \"/a/1\"", "lease has ended: \"/a/ended\"",
-                        "1 key: keep, created later", "put back 3 keys", "--overwrite")
+                        "may be a released lock: \"/a/living\"", "1 key: keep, created later",
+                        "put back 3 keys", "--overwrite")
                 .doesNotContain("\033");
         assertThat(scene.keys()).containsExactly("/a/\033\udcff=", "/a/0=old", "/a/1=new",
                 "/a/created=new", "/a/living=old@" + living);
@@ -306,6 +307,41 @@ class UndoCommandTest {
         assertThat(compacting.undo(1, "--at=" + at, "--yes"))
                 .contains("has compacted revision " + at);
         assertThat(scene.keys()).isEmpty();
+    }
+
+    @Test
+    void worksThroughAProxyThatDropsProgressRequests() throws Exception {
+        UndoScene scene = start("jangada");
+        scene.fill(2, "old");
+        String at = "--at=" + scene.deleteAll();
+        scene.putAndDelete("/a/0");
+        MeddlingProxy proxy = keep(new MeddlingProxy(endpoint(scene), ignored -> {}));
+        proxy.dropProgressRequests();
+        UndoScene proxied = keep(new UndoScene(proxy.endpoint()));
+
+        assertThat(proxied.undo(0)).contains("--at 3", "cannot confirm");
+        assertThat(proxied.undo(1, at, "--yes")).contains("skipped 1 key");
+        assertThat(scene.keys()).containsExactly("/a/1=old");
+    }
+
+    @Test
+    void refusesAnEncryptedNamespaceThatMayBeTerminating() throws Exception {
+        UndoScene scene = start("jangada");
+        String shop = "--kubernetes-namespace=shop";
+        scene.put("/a/namespaces/shop", "k8s:enc:created");
+        scene.put("/a/namespaces/shop", "k8s:enc:labelled");
+        scene.put("/a/secrets/shop/db", "k8s:enc:secret");
+        List<String> before = scene.keys();
+        scene.put("/a/namespaces/shop", "k8s:enc:terminating");
+        scene.delete("/a/secrets/shop/db");
+        scene.put("/a/namespaces/shop", "k8s:enc:conditions");
+
+        assertThat(scene.undo(1, shop, "--at=" + scene.deleteAll(), "--yes"))
+                .contains("may be terminating", "--assume-active");
+        assertThat(scene.undo(1, shop, "--at=5", "--yes")).contains("written at revision 5");
+        assertThat(scene.keys()).isEmpty();
+        scene.undo(0, shop, "--at=4", "--yes", "--assume-active");
+        assertThat(scene.keys()).isEqualTo(before);
     }
 
     @Test

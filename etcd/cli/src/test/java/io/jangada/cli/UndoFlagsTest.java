@@ -16,6 +16,8 @@ class UndoFlagsTest {
     @CsvSource({
         "--yes,            need --at",
         "--ignore-history, need --at",
+        "--allow-gaps,     need --at",
+        "--assume-active,  needs --kubernetes-namespace",
         "--kubernetes-namespace=a/b, 1 to 63 lowercase letters",
         "--chain=1,        --chain needs --backup",
         "--at=0,           neither a revision nor a time",

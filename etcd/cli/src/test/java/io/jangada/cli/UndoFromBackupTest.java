@@ -93,10 +93,72 @@ class UndoFromBackupTest {
             scene.deleteAll();
             scene.compact();
             assertThat(scene.undo(1, backup, at, "--yes")).contains("has compacted revision 11",
-                    "--ignore-history");
+                    "--allow-gaps");
             assertThat(scene.keys()).isEmpty();
             assertThat(scene.undo(0, backup, at, "--yes", "--overwrite"))
                     .contains("warning: cannot tell", "put back 4 keys");
+        }
+    }
+
+    @Test
+    void planRespectsTheKnownWritesOnBothSidesOfAGap(@TempDir Path folder) throws Exception {
+        Path dest = Files.createDirectory(folder.resolve("backup"));
+        String backup = "--backup=" + dest;
+        try (ServerHere server = new ServerHere(folder.resolve("own"));
+                UndoScene scene = new UndoScene(server.endpoint())) {
+            scene.put("/b", "outside");
+            scene.fill(5, "old");
+            String at = "--at=" + scene.deleteAll();
+            duringBackup(scene, dest, folder, () -> scene.putAndDelete("/a/0"));
+            scene.putAndDelete("/c");
+            scene.compact();
+            duringBackup(scene, dest, folder, () -> scene.putAndDelete("/a/1"));
+            scene.put("/a/2", "written in the second gap");
+            scene.compact();
+            scene.delete("/a/2");
+            scene.putAndDelete("/a/3");
+
+            assertThat(scene.undo(1, backup, at, "--yes")).contains("4 keys: skip", "--allow-gaps");
+            assertThat(scene.keys()).isEmpty();
+            assertThat(scene.undo(1, backup, at, "--yes", "--allow-gaps"))
+                    .contains("warning: cannot tell", "skipped 4 keys");
+            assertThat(scene.keys()).containsExactly("/a/4=old");
+        }
+    }
+
+    @Test
+    void findsTheDeletionOfANamespaceThatWasCreatedAgain(@TempDir Path folder) throws Exception {
+        Path dest = Files.createDirectory(folder.resolve("backup"));
+        String backup = "--backup=" + dest;
+        String shop = "--kubernetes-namespace=shop";
+        String key = "/a/namespaces/shop";
+        String terminating = "{\"metadata\":{\"deletionTimestamp\":\"now\"}}";
+        String mark = "this deleted the Namespace; restore it with: --at 6";
+        try (ServerHere server = new ServerHere(folder.resolve("own"));
+                UndoScene scene = new UndoScene(server.endpoint())) {
+            scene.put(key, "{}");
+            scene.put("/a/secrets/shop/db", "old");
+            duringBackup(scene, dest, folder, () -> {
+                scene.put(key, terminating);
+                scene.delete("/a/secrets/shop/db");
+                scene.put(key, terminating);
+                assertThat(scene.undo(0, shop))
+                        .contains("still terminating. Restore it with: --at 6");
+                scene.delete(key);
+                scene.put(key, "{\"new\":1}");
+                scene.putAndDelete("/a/configmaps/shop/hook");
+            });
+            assertThat(scene.undo(0, shop, "--limit=1")).contains(mark)
+                    .doesNotContain("cannot confirm");
+            scene.compact();
+            assertThat(scene.undo(0, shop, backup, "--limit=1")).contains(mark);
+
+            assertThat(scene.undo(1, shop, backup, "--at=6", "--yes"))
+                    .containsOnlyOnce("Going back");
+            assertThat(scene.keys()).containsExactly(key + "={\"new\":1}",
+                    "/a/secrets/shop/db=old");
+            scene.undo(0, shop, backup, "--at=6", "--yes", "--overwrite");
+            assertThat(scene.keys()).contains(key + "={}");
         }
     }
 
@@ -105,9 +167,9 @@ class UndoFromBackupTest {
             assertThat(scene.undo(1, backup, "--at=4", "--yes")).contains(reason, "--chain");
             assertThat(scene.keys()).isEmpty();
             assertThat(scene.undo(1, backup, "--at=4", "--yes", "--chain=1"))
-                    .contains("nothing was written", "--ignore-history");
+                    .contains("nothing was written", "--allow-gaps");
             assertThat(scene.keys()).isEmpty();
-            assertThat(scene.undo(0, backup, "--at=4", "--yes", "--chain=1", "--ignore-history"))
+            assertThat(scene.undo(0, backup, "--at=4", "--yes", "--chain=1", "--allow-gaps"))
                     .contains("warning: chain 1", "put back 2 keys");
             assertThat(scene.keys()).containsExactly("/a/0=old", "/a/1=old");
         }

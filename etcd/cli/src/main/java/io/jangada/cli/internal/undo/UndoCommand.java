@@ -61,6 +61,12 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--ignore-history", description = "Restore each missing key without checking whether it was written again after its deletion.")
     private boolean ignoresHistory;
 
+    @Option(names = "--allow-gaps", description = "Write the plan even if some revisions since --at are unknown.")
+    private boolean allowsGaps;
+
+    @Option(names = "--assume-active", description = "Confirm that an encrypted Namespace was not yet terminating at --at.")
+    private boolean assumesActive;
+
     @Option(names = "--limit", paramLabel = "N", defaultValue = ""
             + Undo.LISTED_DEFAULT, description = "Maximum deletions to list (default: ${DEFAULT-VALUE}).")
     private int listedMax;
@@ -95,6 +101,12 @@ public final class UndoCommand implements Callable<Integer> {
                 if (ignoresHistory) {
                     undo.ignoreHistory();
                 }
+                if (allowsGaps) {
+                    undo.allowGaps();
+                }
+                if (assumesActive) {
+                    undo.assumeActive();
+                }
                 if (destination != null) {
                     undo.useBackup(new ChainFiles(destination, progress), moments, chain);
                 }
@@ -117,9 +129,13 @@ public final class UndoCommand implements Callable<Integer> {
         if (chain != 0 && backup == null) {
             throw CommandFailure.badArguments("--chain needs --backup");
         }
-        if (at == null && (isConfirmed || overwrites || ignoresHistory)) {
+        if (at == null && (isConfirmed || overwrites || ignoresHistory || allowsGaps)) {
             throw CommandFailure.badArguments(
-                    "--yes, --overwrite and --ignore-history need --at. Leave them out to list the recent deletions");
+                    "--yes, --overwrite, --allow-gaps and --ignore-history need --at. Leave them out to list the recent deletions");
+        }
+        if (assumesActive && (at == null || namespaceName == null)) {
+            throw CommandFailure
+                    .badArguments("--assume-active needs --kubernetes-namespace and --at");
         }
         if (at != null && listedMax != Undo.LISTED_DEFAULT) {
             throw CommandFailure.badArguments(

@@ -18,6 +18,7 @@ import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -44,6 +45,7 @@ public final class Changes
     public static final long LAG_MAX = 20_000;
     static final int MEMORY_BYTES_MAX = 2 << 20;
     static final long SPOOL_BYTES_MAX = 4L << 30;
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(50);
     /** Parsed events take several times their length. etcd would split a long response on request, but too slowly. */
     public static final int MESSAGE_BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 0,
             Integer.MAX_VALUE);
@@ -132,6 +134,22 @@ public final class Changes
                         .addFilters(omitted)
                         .setStartRevision(revision + 1));
         return changes;
+    }
+
+    /** Whether a watch gets a progress notification by {@code end}. etcd's gRPC proxy drops the requests (etcd: watchProxyStream.recvLoop). */
+    public static boolean answersProgress(Side side, Range range, Path tempDir, Deadline end) {
+        try (Changes probe = new Changes(side.name(), 0, tempDir, SPOOL_BYTES_MAX,
+                InstantSource.system())) {
+            probe.isFiltered = true;
+            probe.start(side.channel(),
+                    WatchCreateRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end())
+                            .addFilters(WatchCreateRequest.FilterType.NOPUT)
+                            .addFilters(WatchCreateRequest.FilterType.NODELETE));
+            while (!probe.awaitAfter(0, Calls.deadline(PROBE_INTERVAL)) && !end.isExpired()) {
+                probe.requestProgress();
+            }
+            return probe.received() > 0;
+        }
     }
 
     void start(Channel channel, WatchCreateRequest.Builder request) {

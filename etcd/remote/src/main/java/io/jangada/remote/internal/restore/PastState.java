@@ -106,6 +106,15 @@ public final class PastState implements AutoCloseable {
                 .read((position, value) -> keys.accept(KeyValue.parseFrom(value)));
     }
 
+    /** Passes on each put up to the moment that the snapshot and the segments have, the oldest first. */
+    public void forEachPut(Consumer<KeyValue> puts) throws IOException {
+        history("reading the earlier writes", index -> true).read((position, value) -> {
+            if (!SnapshotEdit.isDeletion(position)) {
+                puts.accept(KeyValue.parseFrom(value));
+            }
+        });
+    }
+
     /** Writes the state as a snapshot in etcd's format to an empty file that is also open for reading. Equal states give equal bytes. */
     public void writeSnapshot(FileChannel file) throws IOException {
         Survivors survivors = survivors();

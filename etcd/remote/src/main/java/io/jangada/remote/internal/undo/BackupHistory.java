@@ -25,6 +25,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -84,7 +86,11 @@ final class BackupHistory {
         }
         doubt.ifPresent(this::warn);
         try (PastState state = catalog.fetch(moment, tempDir)) {
+            AtomicBoolean isTerminating = new AtomicBoolean();
             state.forEachKey(key -> {
+                if (cluster.isNamespace(key.getKey())) {
+                    isTerminating.set(new KubernetesObject(key.getValue()).isTerminating());
+                }
                 if (cluster.selects(key.getKey())) {
                     keys.add(key);
                 }
@@ -93,8 +99,23 @@ final class BackupHistory {
                     + (state.timeMillis() == 0
                             ? ""
                             : ", as of " + moments.text(state.timeMillis())),
-                    isDeletion(chain, state.revision()), doubt.orElse(""));
+                    isDeletion(chain, state.revision()), doubt.orElse(""),
+                    isTerminating.get() ? terminatingSince(state) : 0);
         }
+    }
+
+    private long terminatingSince(PastState state) throws IOException {
+        AtomicLong since = new AtomicLong();
+        state.forEachPut(put -> {
+            if (cluster.isNamespace(put.getKey())) {
+                if (new KubernetesObject(put.getValue()).isTerminating()) {
+                    since.compareAndSet(0, put.getModRevision());
+                } else {
+                    since.set(0);
+                }
+            }
+        });
+        return since.get();
     }
 
     /**
@@ -104,13 +125,25 @@ final class BackupHistory {
     long readPuts(long revision, Consumer<KeyValue> puts) throws IOException {
         BackupPuts reader = new BackupPuts(files, revision, tempDir, puts);
         for (Coverage coverage : Catalog.of(files, moments, 0).coverages()) {
-            if (coverage.headers().stream()
-                    .anyMatch(header -> header.getRevision() > reader.seenRevision())
-                    && doubt(coverage).isEmpty()) {
+            if (continues(coverage, reader.seenRevision())) {
                 reader.read(coverage);
             }
         }
         return reader.seenRevision();
+    }
+
+    /** Like {@link #readPuts}, but continues after each gap. */
+    void readPutsAcrossGaps(long revision, Consumer<KeyValue> puts) throws IOException {
+        for (Coverage coverage : Catalog.of(files, moments, 0).coverages()) {
+            if (continues(coverage, revision)) {
+                new BackupPuts(files, revision, tempDir, puts).readAcrossGaps(coverage);
+            }
+        }
+    }
+
+    private boolean continues(Coverage coverage, long revision) {
+        return coverage.headers().stream().anyMatch(header -> header.getRevision() > revision)
+                && doubt(coverage).isEmpty();
     }
 
     private Optional<String> doubt(Coverage coverage) {
@@ -206,7 +239,7 @@ final class BackupHistory {
     }
 
     private Optional<Deletion> deletion(BackupRevision revision) {
-        return Deletion.of(revision.getNumber(), revision.getEventsList(), cluster::selects);
+        return Deletion.of(revision.getNumber(), revision.getEventsList(), cluster);
     }
 
     private Optional<Segment> segment(Chain chain, long number) throws IOException {

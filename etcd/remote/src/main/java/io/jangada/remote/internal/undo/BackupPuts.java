@@ -24,12 +24,13 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/** Reads a backup's puts without a gap. If segments are missing, it uses the history inside a later snapshot. */
+/** Reads a backup's puts. If segments are missing, it uses the history inside a later snapshot. */
 final class BackupPuts {
     private final ChainFiles files;
     private final Path tempDir;
     private final Consumer<KeyValue> puts;
     private long seenRevision;
+    private boolean skipsGaps;
 
     /** Begins after {@code revision}. */
     BackupPuts(ChainFiles files, long revision, Path tempDir, Consumer<KeyValue> puts) {
@@ -56,6 +57,21 @@ final class BackupPuts {
         }
     }
 
+    /** Passes on all later puts of this chain, some of them twice. This must be the reader's only use. */
+    void readAcrossGaps(Coverage coverage) throws IOException {
+        long start = seenRevision;
+        for (Span span : coverage.spans()) {
+            if (seenRevision < span.start().getRevision()) {
+                readSnapshot(coverage.chain(), span.start());
+                readSegments(coverage);
+            }
+        }
+        // The segments after a lost one may belong to no span.
+        seenRevision = start;
+        skipsGaps = true;
+        readSegments(coverage);
+    }
+
     private void readSegments(Coverage coverage) throws IOException {
         Chain chain = coverage.chain();
         long knownNumber = coverage.headers().stream()
@@ -67,7 +83,7 @@ final class BackupPuts {
                 .read(chain.numbers(FileName.Kind.SEGMENT).tailSet(knownNumber, false))) {
             Segment.Link last = null;
             while (segments.hasNext()
-                    && (last == null || last.header().getRevision() <= seenRevision)) {
+                    && (skipsGaps || last == null || last.header().getRevision() <= seenRevision)) {
                 try {
                     Segment segment = segments.next();
                     if (last != null && last.next().number() == segment.header().getNumber()) {
@@ -84,10 +100,11 @@ final class BackupPuts {
     }
 
     private void maybeAdd(BackupRevision revision) {
-        if (revision.getNumber() == seenRevision + 1) {
+        if (revision.getNumber() == seenRevision + 1
+                || (skipsGaps && revision.getNumber() > seenRevision)) {
             revision.getEventsList().stream().filter(Changes::isPut).map(Event::getKv)
                     .forEach(puts);
-            seenRevision++;
+            seenRevision = revision.getNumber();
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 final class ClusterHistory {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     /** Before 3.4.31 and 3.5.13, etcd does not answer progress requests reliably (Kubernetes: FeatureSupportChecker). */
     private static final Pattern WITHOUT_PROGRESS = Pattern
             .compile("3\\.([0-3]\\..*|4\\.([12]?\\d|30)|5\\.(\\d|1[0-2]))");
@@ -53,7 +54,7 @@ final class ClusterHistory {
                 return Optional.of(new Origin(revision, "the cluster's history",
                         revision > 1 && cluster.count(revision - 1).orElse(0L) > cluster
                                 .count(revision).orElse(0L),
-                        ""));
+                        "", 0));
             }
             request.setKey(page.get().getKvsList().getLast().getKey().concat(Side.ZERO));
         }
@@ -71,18 +72,27 @@ final class ClusterHistory {
         return cluster.call(side -> pages.read(side, request));
     }
 
-    /** The last deletions that the history can undo, the newest first. {@code notes} gets the limits of the search. */
+    /**
+     * The last deletions that the history can undo, the newest first, and then the last older one of the Namespace. {@code notes} gets
+     * the limits of the search.
+     */
     List<Deletion> deletions(int countMax, Consumer<String> notes) {
         return cluster.call(side -> {
             long compacted = side.compactRevision();
             long last = side.revision();
             long after = side.isJangada() ? compacted : Math.max(compacted, last - Changes.LAG_MAX);
             Deque<Deletion> found = new ArrayDeque<>();
+            Deque<Deletion> olderOfNamespace = new ArrayDeque<>();
+            boolean tellsProgress = tellsProgress(side);
             try {
-                watch(side, after, last, deletion -> {
+                watch(side, after, last, tellsProgress, deletion -> {
                     found.addFirst(deletion);
                     if (found.size() > countMax) {
-                        found.removeLast();
+                        Deletion oldest = found.removeLast();
+                        if (oldest.hasNamespace()) {
+                            olderOfNamespace.clear();
+                            olderOfNamespace.add(oldest);
+                        }
                     }
                 });
             } catch (NeedsSnapshot ended) {
@@ -95,31 +105,34 @@ final class ClusterHistory {
                 notes.accept("The cluster lists the deletions after revision " + after
                         + ". Only a backup lists older ones.");
             }
-            if (!tellsProgress(side)) {
-                notes.accept(side.product() + " cannot confirm that the list is complete.");
+            if (!tellsProgress) {
+                notes.accept(side.product()
+                        + " at this endpoint cannot confirm that the list is complete.");
             }
+            found.addAll(olderOfNamespace);
             return List.copyOf(found);
         });
     }
 
-    private void watch(Side side, long after, long last, Consumer<Deletion> found) {
+    private void watch(Side side, long after, long last, boolean tellsProgress,
+            Consumer<Deletion> found) {
         Duration silenceMax = SILENCE_MAX.plus(catchUpTime(last - after));
         try (Changes changes = Changes.deletions(side, cluster.range(), after, tempDir)) {
             Deadline silence = Calls.deadline(silenceMax);
             for (long seen = after; seen < last;) {
-                if (tellsProgress(side)) {
+                if (tellsProgress) {
                     changes.requestProgress();
                 }
                 long received = changes.received();
                 List<Changes.Revision> next = changes.after(seen, Integer.MAX_VALUE,
                         Calls.deadline(PROGRESS_INTERVAL));
-                next.forEach(one -> Deletion.of(one.number(), one.events(), cluster::selects)
+                next.forEach(one -> Deletion.of(one.number(), one.events(), cluster)
                         .ifPresent(found));
                 seen = next.isEmpty() ? received : next.getLast().number();
                 if (!next.isEmpty()) {
                     silence = Calls.deadline(silenceMax);
                 } else if (silence.isExpired()) {
-                    if (!tellsProgress(side)) {
+                    if (!tellsProgress) {
                         return;
                     }
                     progress.sometimes(() -> "searching the history after revision " + received);
@@ -133,7 +146,10 @@ final class ClusterHistory {
         return Duration.ofMillis(revisionCount / 5);
     }
 
-    static boolean tellsProgress(Side side) {
-        return !WITHOUT_PROGRESS.matcher(side.status().getVersion()).matches();
+    /** Whether watches get reliable progress notifications. A very slow member counts as one without them. */
+    boolean tellsProgress(Side side) {
+        return !WITHOUT_PROGRESS.matcher(side.status().getVersion()).matches()
+                && Changes.answersProgress(side, cluster.range(), tempDir,
+                        Calls.deadline(PROBE_TIMEOUT));
     }
 }

@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the cluster's puts in a range, without a gap. The watch stays open between reads, so a compaction does no harm.
  *
- * <p>A watch of a range needs progress notifications to prove that it is complete. With an etcd that lacks them, this watches all keys. If
+ * <p>A watch of a range needs progress notifications to prove that it is complete. If the endpoint sends none, this watches all keys. If
  * the user may not do that, it reads the range at each revision.
  */
 final class ClusterPuts implements AutoCloseable {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
+    private final ClusterHistory history;
     private final Range range;
     private final Path tempDir;
     private final LongConsumer meter;
@@ -39,7 +40,9 @@ final class ClusterPuts implements AutoCloseable {
     private boolean isFiltered;
 
     /** Begins after {@code revision}. */
-    ClusterPuts(Range range, long revision, Path tempDir, Progress progress) {
+    ClusterPuts(ClusterHistory history, Range range, long revision, Path tempDir,
+            Progress progress) {
+        this.history = history;
         this.range = range;
         this.tempDir = tempDir;
         meter = progress.meter("reading the later writes");
@@ -49,6 +52,16 @@ final class ClusterPuts implements AutoCloseable {
     /** Leaves out the puts up to {@code revision}, which the caller knows. */
     void skipTo(long revision) {
         seenRevision = Math.max(seenRevision, revision);
+    }
+
+    /** Skips the revisions that {@link #readTo} could not read, and returns the last of them. */
+    long skipGap(Side side) {
+        long now = side.revision();
+        // Half of the allowed lag is left for the writes until the watch begins.
+        long oldest = Math.max(side.compactRevision(),
+                side.isJangada() ? 0 : now - Changes.LAG_MAX / 2);
+        skipTo(oldest > seenRevision ? oldest : now);
+        return seenRevision;
     }
 
     /**
@@ -74,7 +87,7 @@ final class ClusterPuts implements AutoCloseable {
 
     private @Nullable Changes open(Side side) {
         Changes.requireReachable(side, seenRevision, "history that undo has read");
-        isFiltered = ClusterHistory.tellsProgress(side);
+        isFiltered = history.tellsProgress(side);
         if (isFiltered) {
             return Changes.puts(side, range, seenRevision, tempDir);
         }

@@ -15,6 +15,7 @@ final class DeletionList {
     private final int countMax;
     private final Consumer<String> out;
     private int count;
+    private boolean awaitsNamespace;
 
     DeletionList(List<Deletion> newestFirst, int countMax, Consumer<String> out) {
         ofCluster = new ArrayDeque<>(newestFirst);
@@ -22,8 +23,13 @@ final class DeletionList {
         this.out = out;
     }
 
+    /** Also lists the last deletion of the Namespace object if it lies beyond the limit. */
+    void includeNamespace() {
+        awaitsNamespace = true;
+    }
+
     boolean isFull() {
-        return count == countMax;
+        return count >= countMax && !awaitsNamespace;
     }
 
     /** Prints the cluster's deletions after {@code revision}, for which the backup has no time. */
@@ -43,18 +49,24 @@ final class DeletionList {
         descendTo(0);
         if (count == 0) {
             out.accept("found no deletion");
-        } else if (isFull()) {
+        } else if (count >= countMax) {
             out.accept("For older deletions, list more than " + countMax + " with --limit.");
+        }
+        if (awaitsNamespace) {
+            out.accept("Found no deletion of the Namespace itself.");
         }
     }
 
     private void print(Deletion deletion, String time, String flags) {
-        if (!isFull()) {
+        if (count < countMax || (awaitsNamespace && deletion.hasNamespace())) {
+            awaitsNamespace &= !deletion.hasNamespace();
             count++;
             out.accept("revision " + deletion.revision() + " deleted "
                     + Tally.keys(deletion.count()) + time + ": " + deletion.samples());
-            out.accept(
-                    "  undo it and all later ones with: --at " + (deletion.revision() - 1) + flags);
+            out.accept((deletion.hasNamespace()
+                    ? "  this deleted the Namespace; restore it"
+                    : "  undo it and all later ones") + " with: --at " + (deletion.revision() - 1)
+                    + flags);
         }
     }
 }

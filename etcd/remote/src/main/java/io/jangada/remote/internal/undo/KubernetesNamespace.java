@@ -59,11 +59,15 @@ public final class KubernetesNamespace {
                 && content.matcher(key.substring(range.key().size()).toStringUtf8()).matches());
     }
 
-    /** Refuses while Kubernetes would delete the restored objects again. */
-    void requireNotTerminating(LiveKeys cluster) {
+    boolean isTerminating(LiveKeys cluster) {
         KeyValue now = cluster.current(List.of(KeyValue.newBuilder().setKey(objectKey).build()))
                 .getFirst();
-        if (new KubernetesObject(now.getValue()).isTerminating()) {
+        return new KubernetesObject(now.getValue()).isTerminating();
+    }
+
+    /** Refuses while Kubernetes would delete the restored objects again. */
+    void requireNotTerminating(LiveKeys cluster) {
+        if (isTerminating(cluster)) {
             throw CommandFailure.error("nothing was written: the namespace is still terminating."
                     + " Stop kube-controller-manager, and repeat the command with --overwrite");
         }

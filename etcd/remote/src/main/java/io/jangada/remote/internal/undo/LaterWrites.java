@@ -7,6 +7,7 @@ import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.undo.KeyMarks.Mark;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LaterWrites implements AutoCloseable {
     private final LiveKeys cluster;
+    private final ClusterHistory history;
+    private final Path tempDir;
     private final long momentRevision;
     private final ClusterPuts puts;
     private final KeyMarks marks;
@@ -23,11 +26,14 @@ final class LaterWrites implements AutoCloseable {
     private final KeyFile created;
     private boolean isFollowing;
 
-    LaterWrites(LiveKeys cluster, long momentRevision, Path tempDir, Progress progress)
+    LaterWrites(LiveKeys cluster, ClusterHistory history, long momentRevision, Path tempDir,
+            Progress progress)
             throws IOException {
         this.cluster = cluster;
+        this.history = history;
+        this.tempDir = tempDir;
         this.momentRevision = momentRevision;
-        puts = new ClusterPuts(cluster.range(), momentRevision, tempDir, progress);
+        puts = new ClusterPuts(history, cluster.range(), momentRevision, tempDir, progress);
         created = new KeyFile(tempDir);
         marks = new KeyMarks(tempDir);
     }
@@ -35,23 +41,46 @@ final class LaterWrites implements AutoCloseable {
     /**
      * Reads the history up to now, and then follows the cluster. If the cluster cannot send it all, the backup supplies the beginning.
      *
-     * @throws UnknownHistory if a revision is in neither
+     * @return the first gap, if a revision is in neither. The writes after a gap are read too.
      */
-    void read(@Nullable BackupHistory backup) throws IOException {
-        try {
-            readCluster();
-        } catch (UnknownHistory unknown) {
-            if (backup == null) {
-                throw unknown;
+    Optional<UnknownHistory> read(@Nullable BackupHistory backup) throws IOException {
+        Optional<UnknownHistory> gap = readCluster();
+        if (gap.isPresent() && backup != null) {
+            long reached = backup.readPuts(momentRevision, this::markAndList);
+            puts.skipTo(reached);
+            gap = readCluster();
+            if (gap.isPresent()) {
+                backup.readPutsAcrossGaps(reached, this::markAndList);
             }
-            puts.skipTo(backup.readPuts(momentRevision, this::markAndList));
-            readCluster();
+        }
+        if (gap.isPresent()) {
+            do {
+                markKeysAt(cluster.call(puts::skipGap));
+            } while (readCluster().isPresent());
         }
         isFollowing = true;
+        return gap;
     }
 
-    private void readCluster() {
-        cluster.run(side -> puts.readTo(side, side.revision(), this::markAndList));
+    private Optional<UnknownHistory> readCluster() {
+        try {
+            cluster.run(side -> puts.readTo(side, side.revision(), this::markAndList));
+            return Optional.empty();
+        } catch (UnknownHistory gap) {
+            return Optional.of(gap);
+        }
+    }
+
+    /* The keys at the end of a gap show some of the writes inside it. */
+    private void markKeysAt(long revision) throws IOException {
+        try (KeyFile keys = new KeyFile(tempDir)) {
+            history.read(revision, keys);
+            keys.forEach(key -> {
+                if (key.getModRevision() > momentRevision) {
+                    markAndList(key);
+                }
+            });
+        }
     }
 
     private void markAndList(KeyValue put) {

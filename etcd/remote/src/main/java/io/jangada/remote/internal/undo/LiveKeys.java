@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A range of keys in the running cluster. Its calls outlast a leader change, and need no rights outside the range. */
 final class LiveKeys {
@@ -34,15 +35,16 @@ final class LiveKeys {
 
     private final Side side;
     private final Range range;
-    private final Predicate<ByteString> selection;
+    private final @Nullable KubernetesNamespace namespace;
     private final Retries retries;
     private final long clusterId;
     private long seenRevision;
     private boolean isConnected = true;
 
-    /** Connects. {@code selection} accepts only keys of the range. A mistyped endpoint fails as soon as in other commands. */
-    LiveKeys(EtcdClient client, Range range, Predicate<ByteString> selection, Progress progress) {
-        this.selection = selection;
+    /** Connects. A {@code namespace} narrows the range. A mistyped endpoint fails as soon as in other commands. */
+    LiveKeys(EtcdClient client, Range range, @Nullable KubernetesNamespace namespace,
+            Progress progress) {
+        this.namespace = namespace;
         this.range = range;
         side = new Side("cluster", client, System::nanoTime);
         side.workWithoutRoot(range.key());
@@ -57,7 +59,12 @@ final class LiveKeys {
     }
 
     boolean selects(ByteString key) {
-        return selection.test(key);
+        return namespace == null ? range.contains(key) : namespace.contains(key);
+    }
+
+    /** Whether {@code key} holds the Namespace object of the selected Kubernetes namespace. */
+    boolean isNamespace(ByteString key) {
+        return namespace != null && namespace.objectKey().equals(key);
     }
 
     long clusterId() {

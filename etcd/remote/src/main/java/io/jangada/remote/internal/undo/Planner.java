@@ -12,7 +12,7 @@ import java.util.Set;
 /** Compares the keys of the past with the cluster and the later writes, and chooses the writes. It only reads. */
 final class Planner {
     private static final Set<Fate> WRITTEN = Set.of(Fate.PUT_BACK, Fate.PUT_BACK_OLDER,
-            Fate.PUT_BACK_TERMINATING, Fate.OVERWRITE);
+            Fate.PUT_BACK_LEASED, Fate.PUT_BACK_TERMINATING, Fate.OVERWRITE);
 
     private final LiveKeys cluster;
     private final Undo.Changed changed;
@@ -62,6 +62,9 @@ final class Planner {
         }
         if (new KubernetesObject(then.getValue()).isTerminating()) {
             return Fate.PUT_BACK_TERMINATING;
+        }
+        if (then.getLease() != 0) {
+            return Fate.PUT_BACK_LEASED;
         }
         return later.wasChanged(then) ? Fate.PUT_BACK_OLDER : Fate.PUT_BACK;
     }

@@ -19,6 +19,8 @@ final class Tally {
         PUT_BACK("put back"),
         /** The key had changed between the moment and its deletion. */
         PUT_BACK_OLDER("put back, without its later changes"),
+        /** The key's lease is alive, so its owner may have deleted it on purpose. */
+        PUT_BACK_LEASED("put back with its lease, may be a released lock"),
         /** The value of the moment has a {@code deletionTimestamp}. */
         PUT_BACK_TERMINATING("put back, but Kubernetes was already deleting it"),
         /** The user has chosen to replace the key's later writes. */

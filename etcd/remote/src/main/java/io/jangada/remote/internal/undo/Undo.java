@@ -47,17 +47,19 @@ public final class Undo {
     private final @Nullable KubernetesNamespace namespace;
     private @Nullable BackupHistory backup;
     private boolean ignoresHistory;
+    private boolean allowsGaps;
+    private boolean assumesActive;
 
     /** Connects to the cluster. {@code out} gets the lines of lists, plans and results. The caller closes the client. */
     public Undo(EtcdClient client, Range range, Path tempDir, Progress progress,
             Consumer<String> out) {
-        this(new LiveKeys(client, range, range::contains, progress), null, tempDir, progress, out);
+        this(new LiveKeys(client, range, null, progress), null, tempDir, progress, out);
     }
 
     /** The same for the keys of a Kubernetes namespace. */
     public Undo(EtcdClient client, KubernetesNamespace namespace, Path tempDir, Progress progress,
             Consumer<String> out) {
-        this(new LiveKeys(client, namespace.range(), namespace::contains, progress), namespace,
+        this(new LiveKeys(client, namespace.range(), namespace, progress), namespace,
                 tempDir, progress, out);
     }
 
@@ -85,9 +87,25 @@ public final class Undo {
         ignoresHistory = true;
     }
 
+    /** Writes the plan even if some of the later revisions are unknown. */
+    public void allowGaps() {
+        allowsGaps = true;
+    }
+
+    /** Accepts a Namespace that this cannot read. The user knows that it was not terminating at the moment. */
+    public void assumeActive() {
+        assumesActive = true;
+    }
+
     /** Prints the last deletions, each with the flags that undo it. */
     public void list(int countMax) throws IOException {
         DeletionList list = new DeletionList(history.deletions(countMax, out), countMax, out);
+        if (namespace != null && namespace.isTerminating(cluster)) {
+            out.accept("The namespace is still terminating. Restore it with: --at "
+                    + cluster.call(Side::revision) + " --overwrite");
+        } else if (namespace != null) {
+            list.includeNamespace();
+        }
         if (backup != null) {
             backup.addDeletions(list);
         }
@@ -112,7 +130,7 @@ public final class Undo {
                     : readBeforeTermination(namespace, moment, past);
             out.accept("Revision " + origin.revision() + " has " + Tally.keys(past.count()) + " in "
                     + origin.place() + ".");
-            try (LaterWrites later = new LaterWrites(cluster, origin.revision(), tempDir,
+            try (LaterWrites later = new LaterWrites(cluster, history, origin.revision(), tempDir,
                     progress)) {
                 Optional<String> gap = ignoresHistory
                         ? Optional.empty()
@@ -122,10 +140,10 @@ public final class Undo {
                 summarize(origin, hasChanges, tally);
                 if (changed == Changed.OVERWRITE) {
                     later.allowRevivals();
-                    gap.ifPresent(reason -> progress.say("warning: " + reason));
-                } else if (gap.isPresent() && plan.count() > 0) {
+                } else if (gap.isPresent() && plan.count() > 0 && !allowsGaps) {
                     throw refusal(gap.get());
                 }
+                gap.ifPresent(reason -> progress.say("warning: " + reason));
                 past.clear();
                 write(plan, later, tally, confirmation);
             }
@@ -147,18 +165,23 @@ public final class Undo {
                 + " has no key " + GoText.quoted(selected.objectKey())
                 + ": check the name, give the API server's --etcd-prefix as KEY, or choose another --at"));
         KubernetesObject object = new KubernetesObject(key.getValue());
-        long before = key.getModRevision() - 1;
         if (object.isTerminating()) {
+            long before = (origin.terminatingSince() == 0
+                    ? key.getModRevision()
+                    : origin.terminatingSince()) - 1;
             out.accept("The namespace was terminating at revision " + origin.revision()
                     + ". Going back to revision " + before + ".");
             past.clear();
             return readBeforeTermination(selected, new Moment.AtRevision(before), past);
         }
-        if (!object.isReadable() && key.getVersion() > 1) {
-            progress.say(
-                    "warning: cannot read the Namespace, which may be encrypted. If it was already terminating,"
-                            + " Kubernetes will delete it again. Its previous value is at --at "
-                            + before);
+        if (!object.isReadable() && key.getVersion() > 1 && !assumesActive) {
+            throw CommandFailure.error(
+                    "nothing was written: the Namespace may be terminating at revision " + origin
+                            .revision()
+                            + ". Its value, written at revision " + key.getModRevision()
+                            + ", is encrypted or in an unknown format",
+                    List.of("Kubernetes writes the Namespace before it deletes the first object, and again later.",
+                            "Choose an --at before the first of those writes, and add --assume-active."));
         }
         return origin;
     }
@@ -166,15 +189,11 @@ public final class Undo {
     /** Returns the reason if some of the later writes are unknown. */
     private Optional<String> readLater(Origin origin, KeyFile past, LaterWrites later)
             throws IOException {
-        try {
-            if (!origin.doubt().isEmpty() && !history.has(origin.revision(), past)) {
-                throw new UnknownHistory(origin.doubt());
-            }
-            later.read(backup);
-            return Optional.empty();
-        } catch (UnknownHistory unknown) {
-            return Optional.of(String.valueOf(unknown.getMessage()));
-        }
+        boolean isOwnPast = origin.doubt().isEmpty() || history.has(origin.revision(), past);
+        Optional<UnknownHistory> gap = isOwnPast
+                ? later.read(backup)
+                : Optional.of(new UnknownHistory(origin.doubt()));
+        return gap.map(UnknownHistory::getMessage);
     }
 
     private boolean plan(Planner planner, KeyFile past, LaterWrites later, KeyFile plan)
@@ -218,7 +237,7 @@ public final class Undo {
                 backup == null
                         ? "If a backup has the later revisions, add --backup."
                         : "If \"backup run\" is only behind, wait for it and repeat the command.",
-                "To put back all missing keys, also those that were deleted again on purpose, add --ignore-history."));
+                "To write this plan, add --allow-gaps. It may revive keys that were deleted on purpose in the unknown revisions."));
     }
 
     private void write(KeyFile plan, LaterWrites later, Tally tally, BooleanSupplier confirmation) {
