@@ -3,21 +3,30 @@ package io.jangada.remote.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.jangada.api.internal.BackupSegment;
 import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.backup.Recorder.State;
+import io.jangada.remote.internal.chain.FileName;
+import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Idle rounds, takeovers and outages of DEST, round by round on a stepped clock. */
 class RecorderIT extends BackupScenario {
@@ -203,6 +212,141 @@ class RecorderIT extends BackupScenario {
             assertThat(appender.leases()).as("the permission for a snapshot").isEmpty();
             assertThat(site.latest()).isEqualTo(proved);
         }
+    }
+
+    @Test
+    void secondCommandLeavesAChainWithTheEventsOfAClone() throws IOException {
+        SteppedRecorder second = start();
+        long revision = source.put("a").revision();
+        writer.round();
+        rewriteLastSegment(segment -> {
+            segment.getHeaderBuilder().clearRuns();
+            segment.getRevisionsBuilder(0).getEventsBuilder(0).getKvBuilder()
+                    .setValue(ByteString.copyFromUtf8("clone"));
+        });
+
+        assertThat(second.round()).isEqualTo(State.LOST);
+
+        commands.removeLast().close();
+        assertThat(
+                site.linesWith("discarding the buffered revisions " + revision + " to " + revision))
+                .isOne();
+    }
+
+    @Test
+    void equalEventsAllowATakeoverWithoutASharedRunOrASource() throws IOException {
+        SteppedRecorder second = start();
+        source.put("a");
+        writer.round();
+        rewriteLastSegment(segment -> segment.getHeaderBuilder().clearRuns());
+        second.round();
+        source.put("a");
+        second.round();
+        second.recorder.unfollow();
+
+        assertThat(Stream.generate(second.recorder::store).limit(3)).endsWith(State.STORED);
+        assertThat(site.latest()).isEqualTo(source.state());
+    }
+
+    @Test
+    void longerLagOfAKilledWriterDoesNotApply() throws IOException {
+        rewriteLastSegment(
+                segment -> segment.getHeaderBuilder().getWriterBuilder().setLagMillis(600_000));
+        SteppedRecorder second = start();
+        source.put("a");
+        rounds(3, second);
+        assertThat(site.latest()).isEqualTo(source.state());
+    }
+
+    @Test
+    void stoppingCommandStoresWhatTheWriterLacks() throws IOException {
+        SteppedRecorder second = start();
+        source.put("a");
+        assertThat(second.round()).isEqualTo(State.WAITING);
+        second.recorder.stopWaiting();
+        assertThat(second.recorder.store()).isEqualTo(State.STORED);
+        assertThat(site.latest()).isEqualTo(source.state());
+    }
+
+    @Test
+    void stopWithoutASourceFreesTheChain() throws IOException {
+        writer.recorder.unfollow();
+        writer.recorder.store();
+        writer.recorder.markStopWithoutSource();
+        writer.recorder.store();
+        assertThat(start().recorder.isWriter()).isTrue();
+        assertThat(site.verify()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bufferWithASeamOutlastsAnotherCommandsSegments(boolean passesSeam) throws IOException {
+        SteppedRecorder second = start();
+        second.recorder.stopWaiting();
+        source.put("a");
+        second.round();
+        writer.inject(Fault.CUT_OFF);
+        SourceState before = putAndCompact();
+        second.inject(Fault.CUT_OFF);
+        second.round();
+        source.restart();
+        assertThat(writer.reconnect()).isTrue();
+        if (passesSeam) {
+            second.inject(Fault.NONE);
+            assertThat(second.reconnect()).isTrue();
+            source.put("a");
+            assertThat(second.round()).isEqualTo(State.STORED);
+        }
+        SourceState after = putAndCompact();
+        writer.inject(Fault.NONE);
+
+        assertThat(Stream.generate(writer::round).limit(3)).containsOnly(State.WAITING);
+        assertStoredAfterTheOutage(List.of(before, after));
+    }
+
+    @Test
+    void commandWithoutABacklogBuffersAfterARestartWhileDestFails() throws IOException {
+        assertStoredAfterTheOutage(List.of(putAfterASeam()));
+    }
+
+    @Test
+    void readErrorAtASeamKeepsTheBuffer() throws IOException {
+        SourceState buffered = putAfterASeam();
+        failComparisons(1);
+        assertStoredAfterTheOutage(List.of(buffered));
+    }
+
+    @Test
+    void comparisonThatAlwaysFailsEndsTheChain() throws IOException {
+        putAfterASeam();
+        failComparisons(Job.COMPARISON_RETRIES_MAX);
+        assertThat(writer.round()).isEqualTo(State.LOST);
+    }
+
+    private SourceState putAfterASeam() throws IOException {
+        writer.inject(Fault.CUT_OFF);
+        source.restart();
+        assertThat(writer.reconnect()).isTrue();
+        return putAndCompact();
+    }
+
+    private void failComparisons(int count) {
+        writer.inject(call -> {
+            if (call.name().contains("snapshot")) {
+                // An unchecked error skips the pauses of the download.
+                throw new UncheckedIOException(new IOException("SlowDown"));
+            }
+        });
+        assertThat(Stream.generate(writer::round).limit(count)).containsOnly(State.FAILED);
+    }
+
+    /* Makes the segment look like one of another writer. */
+    private void rewriteLastSegment(Consumer<BackupSegment.Builder> edit) throws IOException {
+        FileName name = FileName.of(writer.recorder.last().header(), FileName.Kind.SEGMENT);
+        BackupSegment.Builder segment = site.files.segment(name).content().toBuilder();
+        edit.accept(segment);
+        site.files.destination().delete(name.toString());
+        site.files.append(Segment.of(segment.build()));
     }
 
     private SourceState putAndCompact() {

@@ -6,6 +6,7 @@ import io.jangada.api.internal.BackupObservation;
 import io.jangada.api.internal.BackupRevision;
 import io.jangada.api.internal.BackupSegment;
 import io.jangada.api.internal.BackupWriter;
+import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.chain.Packing;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.destination.DestinationFullException;
@@ -144,6 +145,11 @@ final class Appender implements AutoCloseable {
         isStopping = true;
     }
 
+    /** Queues a segment that only carries the stop mark. */
+    void addEmptyRound() {
+        backlog.addEmpty(last.header());
+    }
+
     /** The source has failed, perhaps for good. Queues all revisions that have arrived. */
     void unfollow() {
         watches.cancel();
@@ -152,12 +158,36 @@ final class Appender implements AutoCloseable {
         }
     }
 
-    /** Continues after another command's segment, and drops the rounds that it covers. */
+    /** Whether another command's {@code segment} follows the last one, and has the same events as far as they are buffered. */
+    boolean matches(Segment segment) {
+        return segment.header().getPrevious().equals(last.sha256())
+                && segment.content().getRevisionsList().stream()
+                        .takeWhile(stored -> stored.getNumber() <= watches.received())
+                        .allMatch(stored -> stored.getEventsList()
+                                .equals(watches.read(stored.getNumber()).events()));
+    }
+
+    boolean hasSeen(Users users) {
+        return backlog.hasSeen(users);
+    }
+
+    boolean hasSeams() {
+        return seams.count() > 0;
+    }
+
+    /** Compares the seams that the chain has reached, and returns whether the next round continues it. */
+    boolean proveNextRound() throws IOException {
+        return seams.proveNextRound(job.files(), last.header().getChain());
+    }
+
+    /** Continues after another command's segment, and drops the rounds that it covers. The caller has proved that it has this history. */
     void skipTo(Segment.Link other) {
         last = other;
         unconfirmed = null;
         recorded = Duration.ofMillis(other.header().getRecordedMillis());
+        int countBefore = backlog.count();
         backlog.skipTo(other.header());
+        seams.roundsStored(countBefore - backlog.count());
         watches.dropTo(other.header().getRevision());
     }
 
@@ -165,7 +195,7 @@ final class Appender implements AutoCloseable {
     Outcome flush() {
         try {
             while (backlog.count() > 0) {
-                if (!seams.proveNextRound(job.files(), last.header().getChain())) {
+                if (!proveNextRound()) {
                     return Outcome.UNPROVEN;
                 }
                 Segment next = unconfirmed == null
@@ -173,7 +203,7 @@ final class Appender implements AutoCloseable {
                         : unconfirmed;
                 unconfirmed = next;
                 if (!job.files().append(next)) {
-                    return seams.count() == 0 ? Outcome.TAKEN : Outcome.UNPROVEN;
+                    return Outcome.TAKEN;
                 }
                 stored(next);
             }
@@ -195,7 +225,7 @@ final class Appender implements AutoCloseable {
         watches.dropTo(last.header().getRevision());
         if (last.header().getRevision() >= backlog.first().revision()) {
             backlog.removeStored();
-            seams.roundStored();
+            seams.roundsStored(1);
         }
         if (segment.content().hasObservation()) {
             job.status().stored(last.header());
@@ -262,6 +292,13 @@ final class Appender implements AutoCloseable {
 
     @Override
     public void close() {
+        long stored = last.header().getRevision();
+        boolean isCleanStop = isStopping && backlog.count() == 0;
+        if (watches.received() > stored && !isCleanStop) {
+            job.say("warning: discarding the buffered revisions " + (stored + 1) + " to "
+                    + watches.received()
+                    + ", which this command could not add to chain " + last.header().getChain());
+        }
         watches.close();
     }
 }

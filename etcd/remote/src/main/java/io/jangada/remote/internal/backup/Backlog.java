@@ -60,6 +60,17 @@ final class Backlog {
         }
     }
 
+    /** Queues a round that says nothing new about the source. */
+    void addEmpty(BackupHeader last) {
+        rounds.add(Round.unobserved(last.getRevision(), seenMillis(), last.getSource()));
+    }
+
+    /** Whether a waiting round has these users, or they are the last skipped ones. */
+    boolean hasSeen(Users users) {
+        return users.equals(skippedUsers) || rounds.stream().flatMap(round -> round.seen().stream())
+                .anyMatch(seen -> seen.getUsers().equals(users));
+    }
+
     /** The time of the source's last answer. */
     long seenMillis() {
         return Math.max(newest.timeMillis(), newest.sinceMillis());

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.backup;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.grpc.Status;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps a continuous backup of one cluster. After each failure of the source, it proves again that the source continues its chain. */
 public final class Backup {
+    /** After a stop, a command that stands by gives the writer this long for the last changes. */
+    private static final Duration LAST_PAUSE_MAX = Duration.ofSeconds(1);
+
     private final Job job;
     private final Side source;
     private final Retries retries;
@@ -119,12 +123,14 @@ public final class Backup {
             }
         }
         if (recorder != null) {
+            recorder.markStopWithoutSource();
             storeRestAndLeave(recorder);
         }
     }
 
     private Recorder open(Upkeep upkeep) throws IOException {
         Segment.Link last = lastSegment();
+        job.comparisonRetries().reset();
         BackupHeader header = last.header();
         boolean isNew = header.getNumber() == 0;
         job.say((isNew ? "beginning" : "continuing") + " chain " + header.getChain()
@@ -147,7 +153,7 @@ public final class Backup {
             job.say("waiting for the writer of chain " + end.last().header().getChain()
                     + ", which may still store the compacted revisions");
             awaitStop(Calls.deadline(
-                    Duration.ofMillis(Takeover.writerOf(end.last().header()).getLagMillis())));
+                    new Takeover(end.last().header(), job.nowMillis(), job.settings()).patience()));
             return lastSegment();
         }
         if (end.state() == ChainState.CURRENT && known != null && known.last().equals(end.last())) {
@@ -173,7 +179,7 @@ public final class Backup {
     /* A new chain would take the backup away from a live writer. */
     private boolean mayWriterCloseGap(ChainEnd end) {
         BackupHeader last = end.last().header();
-        return !new Takeover(last, job.nowMillis(), job.settings().round()).isDue()
+        return !new Takeover(last, job.nowMillis(), job.settings()).isDue()
                 && Identities.doubt(last, source).isEmpty()
                 && source.compactRevision() > last.getRevision();
     }
@@ -219,7 +225,10 @@ public final class Backup {
             if (state == State.LOST) {
                 return !current.hasBacklog();
             } else if (state == State.WAITING) {
-                pause(job.settings().round());
+                if (awaitStop(Calls.deadline(job.settings().round()))) {
+                    pause(Comparators.min(job.settings().round(), LAST_PAUSE_MAX));
+                    current.stopWaiting();
+                }
             } else if (state == State.FAILED) {
                 if (awaitStop(Calls.deadline(job.settings().round()))) {
                     break;
@@ -269,7 +278,7 @@ public final class Backup {
         }
     }
 
-    /* A stop does not shorten the time that the writer has for a change. */
+    /* No event tells when the writer has stored a change. */
     private static void pause(Duration time) {
         try {
             Thread.sleep(time);

@@ -6,7 +6,6 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
-import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.reader.Calls;
@@ -43,8 +42,7 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
                 || chains.getLast().last().isEmpty()) {
             return new ChainEnd(ChainState.DAMAGED, last, "");
         }
-        return new HistoryProof(source, job.files(), job.settings().tempDir())
-                .doubtToAppend(own.get())
+        return job.proof(source).doubtToAppend(own.get())
                 .map(doubt -> doubted(last, doubt))
                 .orElseGet(() -> proved(last, source, job.settings().clock()));
     }

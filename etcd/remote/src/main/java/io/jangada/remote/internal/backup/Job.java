@@ -3,7 +3,10 @@ package io.jangada.remote.internal.backup;
 
 import io.grpc.StatusRuntimeException;
 import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.history.ComparisonRetries;
+import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Side;
 import io.jangada.server.internal.shared.text.FileErrors;
 import java.time.Duration;
 import java.util.Collections;
@@ -15,8 +18,10 @@ import java.util.List;
  * @param heartbeat the time between the segments of an idle source
  */
 record Job(ChainFiles files, BackupSettings settings, BackupStatus status, HistoryRecord history,
-        Duration heartbeat) {
+        Duration heartbeat, ComparisonRetries comparisonRetries) {
 
+    /** Each retry can read as much as a restore. */
+    static final int COMPARISON_RETRIES_MAX = 10;
     /** The alert JangadaBackupTooOld allows this much beyond the lag. */
     private static final Duration HEARTBEAT_MAX = Duration.ofMinutes(2);
     private static final int LAGS_PER_HEARTBEAT = 12;
@@ -26,6 +31,17 @@ record Job(ChainFiles files, BackupSettings settings, BackupStatus status, Histo
                 Collections.min(
                         List.of(HEARTBEAT_MAX, settings.lagMax().multipliedBy(LAGS_PER_HEARTBEAT),
                                 settings.snapshotInterval())));
+    }
+
+    Job(ChainFiles files, BackupSettings settings, BackupStatus status, HistoryRecord history,
+            Duration heartbeat) {
+        this(files, settings, status, history, heartbeat,
+                new ComparisonRetries(COMPARISON_RETRIES_MAX));
+    }
+
+    /** For a caller that tries again after an I/O error. */
+    HistoryProof proof(Side source) {
+        return new HistoryProof(source, files, settings.tempDir(), comparisonRetries);
     }
 
     void say(String line) {

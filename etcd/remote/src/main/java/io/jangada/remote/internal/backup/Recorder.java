@@ -3,13 +3,17 @@ package io.jangada.remote.internal.backup;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.DamagedFileException;
+import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
-import io.jangada.remote.internal.history.HistoryProof;
+import io.jangada.remote.internal.chain.SegmentReader;
 import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.retention.ChainFacts;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Objects;
@@ -33,6 +37,9 @@ final class Recorder implements AutoCloseable {
     private @Nullable Takeover takeover;
     /** Whether the last segment has come from another command while this one stood by. */
     private boolean hasSeenWriter;
+    /** The last users that a command without a shared run has stored while this one stood by. */
+    private @Nullable Users writersUsers;
+    private boolean hasStoppedWaiting;
     private boolean hasFailed;
     private long snapshotMillis;
 
@@ -58,7 +65,7 @@ final class Recorder implements AutoCloseable {
 
     /** Stands by, unless the writer of the last segment has stopped or is overdue. */
     void yieldToLiveWriter() {
-        Takeover rule = new Takeover(last().header(), job.nowMillis(), job.settings().round());
+        Takeover rule = new Takeover(last().header(), job.nowMillis(), job.settings());
         if (!rule.isDue()) {
             takeover = rule;
             // Release 0.5.0 marks no stop, so each upgrade stands by. If it still runs, its next round shows that.
@@ -97,11 +104,7 @@ final class Recorder implements AutoCloseable {
         if (source.hasRunSince(tip.getRunsList())) {
             return true;
         }
-        if (!isWriter() || !hasBacklog()) {
-            return false; // DEST has the tip, or soon will, so the caller can compare the content there.
-        }
-        Optional<Witness> witness = new HistoryProof(source, job.files(), job.settings().tempDir())
-                .witness(tip.getRevision());
+        Optional<Witness> witness = job.proof(source).witness(tip.getRevision());
         witness.ifPresent(appender::addSeam);
         return witness.isPresent();
     }
@@ -150,6 +153,24 @@ final class Recorder implements AutoCloseable {
         }
     }
 
+    /** Like {@link #markStop}, after {@link #unfollow}. */
+    void markStopWithoutSource() {
+        markStop();
+        try {
+            // A chain that grows after a newer one began would look like a second live cluster.
+            if (isWriter() && !hasBacklog() && last().header().getNumber() > 0 && isNewestChain()) {
+                appender.addEmptyRound();
+            }
+        } catch (IOException failed) {
+            job.say("warning: cannot record the stop: " + FileErrors.message(failed));
+        }
+    }
+
+    /** From now on, {@link #store} takes the chain over if DEST lacks a change. */
+    void stopWaiting() {
+        hasStoppedWaiting = true;
+    }
+
     boolean hasBacklog() {
         return appender.waitingCount() > 0;
     }
@@ -181,7 +202,7 @@ final class Recorder implements AutoCloseable {
             case FAILED, FULL -> State.FAILED;
             case UNPROVEN -> State.LOST;
             case TAKEN -> {
-                takeover = new Takeover(last().header(), job.nowMillis(), job.settings().round());
+                takeover = new Takeover(last().header(), job.nowMillis(), job.settings());
                 // Another cluster may have taken the number of a new chain.
                 yield last().header().getNumber() == 0 ? State.LOST : State.WAITING;
             }
@@ -190,10 +211,11 @@ final class Recorder implements AutoCloseable {
 
     private State standBy(Takeover rule) {
         try {
-            if ((hasBacklog() || rule.isDue()) && !skipStoredRounds(rule)) {
+            if ((hasBacklog() || rule.isDue())
+                    && !(skipStoredRounds(rule) && appender.proveNextRound())) {
                 return State.LOST;
             }
-            if (rule.isDue()) {
+            if (rule.isDue() || (hasStoppedWaiting && hasBacklog())) {
                 return continuesChain() ? takeOver() : State.LOST;
             }
             rule.tick(appender.waitingCount());
@@ -214,33 +236,76 @@ final class Recorder implements AutoCloseable {
         }
         Optional<Segment.Link> end = newer.last()
                 .filter(link -> link.header().getNumber() == newer.lastNumber())
-                .filter(link -> !isFollowing
-                        ? sharesRun(link)
-                        : Identities.doubt(link.header(), source).isEmpty());
-        end.ifPresent(link -> {
-            if (!hasSeenWriter) {
-                job.say("another command appends to chain " + newer.number()
-                        + "; this one takes over when that one stops");
+                .filter(link -> !isFollowing || Identities.doubt(link.header(), source).isEmpty());
+        if (end.isEmpty()) {
+            return false;
+        }
+        if (sharesRun(end.get()) && !appender.hasSeams()) {
+            skipTo(end.get(), rule);
+            return true;
+        }
+        if (isFollowing) {
+            appender.awaitRevision(end.get().header().getRevision(), source);
+        }
+        return skipEqualSegments(newer, rule);
+    }
+
+    /* A clone of the disks has the source's identity, so only the events show whose segments these are. */
+    private boolean skipEqualSegments(Chain newer, Takeover rule) throws IOException {
+        long received = tip().getRevision();
+        try (SegmentReader segments = newer.read(newer.numbers(FileName.Kind.SEGMENT))) {
+            while (segments.hasNext() && last().header().getRevision() <= received) {
+                Segment next = segments.next();
+                if (!appender.matches(next)) {
+                    job.say("warning: " + last().next()
+                            + " does not have this cluster's revisions");
+                    return false;
+                }
+                if (next.content().getObservation().hasUsers()) {
+                    writersUsers = next.content().getObservation().getUsers();
+                }
+                skipTo(next.link(), rule);
             }
-            hasSeenWriter = true;
-            job.history().stoodBy();
-            appender.skipTo(link);
-            rule.sawSegment(link.header());
-            job.status().stored(link.header());
-        });
-        return end.isPresent();
+            return last().header().getRevision() <= received;
+        } catch (DamagedFileException damaged) {
+            job.say("warning: " + damaged.getMessage());
+            return false;
+        }
+    }
+
+    private void skipTo(Segment.Link link, Takeover rule) {
+        if (!hasSeenWriter) {
+            job.say("another command appends to chain " + link.header().getChain()
+                    + "; this one takes over when that one stops");
+        }
+        hasSeenWriter = true;
+        job.history().stoodBy();
+        appender.skipTo(link);
+        rule.sawSegment(link.header());
+        job.status().stored(link.header());
     }
 
     /* The writer may have moved to a newer chain. A gap does not matter, because this command has buffered the revisions. */
     private boolean continuesChain() throws IOException {
-        boolean isProved = !hasSeenWriter || sharesRun(last());
-        if (!isFollowing
-                || (isProved && job.files().chainsAfter(last().header().getChain()).isEmpty())) {
+        boolean isProved = !hasSeenWriter || sharesRun(last()) || hasComparedAll();
+        if (!isFollowing || (isProved && isNewestChain())) {
             return isProved;
         }
         ChainEnd end = ChainEnd.find(job.files().chains(), source, job);
         return end.last().equals(last())
                 && (end.state() == ChainState.CURRENT || end.state() == ChainState.GAP);
+    }
+
+    /* Equal events prove neither the users, nor a snapshot that is ahead of the segments. */
+    private boolean hasComparedAll() throws IOException {
+        BackupHeader header = last().header();
+        return (writersUsers == null || appender.hasSeen(writersUsers))
+                && Witness.endRevision(job.files().chain(header.getChain(), 0))
+                        .equals(Optional.of(header.getRevision()));
+    }
+
+    private boolean isNewestChain() throws IOException {
+        return job.files().chainsAfter(last().header().getChain()).isEmpty();
     }
 
     private boolean sharesRun(Segment.Link segment) {
@@ -252,6 +317,7 @@ final class Recorder implements AutoCloseable {
                 + last().header().getRevision());
         takeover = null;
         hasSeenWriter = false;
+        writersUsers = null;
         appender.addHeartbeat();
         return write();
     }

@@ -32,8 +32,9 @@ final class Seams {
         return seams.size();
     }
 
-    void roundStored() {
-        storedCount++;
+    /** This command or another has stored the next {@code count} rounds. */
+    void roundsStored(int count) {
+        storedCount += count;
     }
 
     /** The runs for the next segment, unless they are the present connection's. */
@@ -43,8 +44,8 @@ final class Seams {
 
     /** Compares the seams that the chain has reached, and returns whether the next round continues it. */
     boolean proveNextRound(ChainFiles files, long chain) throws IOException {
-        while (!seams.isEmpty() && seams.getFirst().storedCount() == storedCount) {
-            if (seams.getFirst().witness().doubt(files.chain(chain, 0)).isPresent()) {
+        while (!seams.isEmpty() && seams.getFirst().storedCount() <= storedCount) {
+            if (seams.getFirst().witness().doubtUpToRevision(files.chain(chain, 0)).isPresent()) {
                 return false;
             }
             seams.remove();

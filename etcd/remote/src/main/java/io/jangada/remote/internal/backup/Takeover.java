@@ -14,14 +14,16 @@ final class Takeover {
     private static final long UNKNOWN_LAG_MILLIS = 10_000;
 
     private final long roundMillis;
+    private final long ownLagMillis;
     private BackupWriter writer;
     /** Since the writer's last segment. */
     private long quietMillis;
     /** For how long a change has waited since that segment. */
     private long waitedMillis;
 
-    Takeover(BackupHeader last, long nowMillis, Duration round) {
-        roundMillis = round.toMillis();
+    Takeover(BackupHeader last, long nowMillis, BackupSettings own) {
+        roundMillis = own.round().toMillis();
+        ownLagMillis = own.lagMax().toMillis();
         writer = writerOf(last);
         quietMillis = Math.max(0, nowMillis - last.getTimeMillis());
     }
@@ -51,9 +53,14 @@ final class Takeover {
         waitedMillis = waitingCount > 0 ? waitedMillis + roundMillis : 0;
     }
 
+    /** How long a change may wait for the writer. Both commands have promised their lag. */
+    Duration patience() {
+        return Duration.ofMillis(Math.min(ownLagMillis, writer.getLagMillis()));
+    }
+
     /** Whether the chain is free, unless DEST has a newer segment. */
     boolean isDue() {
-        return writer.getHasStopped() || waitedMillis >= writer.getLagMillis()
+        return writer.getHasStopped() || waitedMillis >= patience().toMillis()
                 || quietMillis >= writer.getHeartbeatMillis() + writer.getLagMillis();
     }
 }

@@ -38,12 +38,19 @@ public final class HistoryProof {
     private final Side cluster;
     private final ChainFiles files;
     private final Path tempDir;
+    private final ComparisonRetries retries;
 
     /** A proof holds only for the connection that {@code cluster} has at that time. */
     public HistoryProof(Side cluster, ChainFiles files, Path tempDir) {
+        this(cluster, files, tempDir, new ComparisonRetries(0));
+    }
+
+    /** While {@code retries} last, a comparison throws its I/O error, and the caller tries again. Afterwards the error is a doubt. */
+    public HistoryProof(Side cluster, ChainFiles files, Path tempDir, ComparisonRetries retries) {
         this.cluster = cluster;
         this.files = files;
         this.tempDir = tempDir;
+        this.retries = retries;
     }
 
     /** Empty if the cluster's next revisions belong to {@code chain}. */
@@ -102,7 +109,7 @@ public final class HistoryProof {
             UserReader users = new UserReader(cluster,
                     () -> Download.of(cluster, tempDir, files.progress()));
             return liveKeys(revision)
-                    .map(keys -> new Witness(files, tempDir, revision, keys, users.all()));
+                    .map(keys -> new Witness(files, tempDir, revision, keys, users.all(), retries));
         } catch (StatusRuntimeException failed) {
             cluster.revision(); // Fails if the connection is lost. The next one may succeed.
             return unread(Calls.text(failed));

@@ -5,6 +5,7 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.ChainFiles;
+import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.chain.Span;
 import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.output.CommandFailure;
@@ -22,20 +23,23 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 
-/** A cluster's keys at one revision as a digest, and its users soon after. A later compaction does not affect it. Immutable. */
+/** A cluster's keys at one revision as a digest, and its users soon after. A later compaction does not affect it. Thread-safe. */
 public final class Witness {
     private final ChainFiles files;
     private final Path tempDir;
     private final long revision;
     private final KeyDigest keys;
     private final Users users;
+    private final ComparisonRetries retries;
 
-    Witness(ChainFiles files, Path tempDir, long revision, KeyDigest keys, Users users) {
+    Witness(ChainFiles files, Path tempDir, long revision, KeyDigest keys, Users users,
+            ComparisonRetries retries) {
         this.files = files;
         this.tempDir = tempDir;
         this.revision = revision;
         this.keys = keys;
         this.users = users;
+        this.retries = retries;
     }
 
     /** Empty if {@code chain} ends with this content. Reads only DEST, and leaves the identity to the caller. */
@@ -47,21 +51,39 @@ public final class Witness {
         if (end.get() != revision) {
             return notCompared(chain, "it ends at revision " + end.get() + ", not " + revision);
         }
+        return compare(chain);
+    }
+
+    /** Like {@link #doubt}, but the chain's segments may have passed this revision. The caller must compare the later ones. */
+    public Optional<Doubt> doubtUpToRevision(Chain chain) throws IOException {
+        return chain.last().filter(last -> last.header().getRevision() > revision).isPresent()
+                ? compare(chain)
+                : doubt(chain);
+    }
+
+    private Optional<Doubt> compare(Chain chain) throws IOException {
         try (PastState state = Catalog.of(files, new Moments(Clock.systemUTC()), chain.number())
                 .fetch(new Moment.AtRevision(revision), tempDir)) {
             KeyDigest stored = new KeyDigest();
             state.forEachKey(stored::add);
+            retries.reset();
             if (!stored.matches(keys)) {
                 return Optional.of(Doubt.OTHER_KEYS);
             }
             return continues(state.users()) ? Optional.empty() : Optional.of(Doubt.OTHER_USERS);
-        } catch (IOException | UncheckedIOException | CommandFailure failed) {
+        } catch (DamagedFileException | CommandFailure lasting) {
+            return notCompared(chain, FileErrors.message(lasting));
+        } catch (IOException | UncheckedIOException failed) {
+            if (!Thread.currentThread().isInterrupted() && retries.tryAcquire()) {
+                throw new IOException("cannot compare chain " + chain.number() + " yet: "
+                        + FileErrors.message(failed), failed);
+            }
             return notCompared(chain, FileErrors.message(failed));
         }
     }
 
     /** The chain's highest revision, which a snapshot can have before any segment; empty if no snapshot restores the end. */
-    static Optional<Long> endRevision(Chain chain) throws IOException {
+    public static Optional<Long> endRevision(Chain chain) throws IOException {
         return chain.spans().stream().map(Span::end)
                 .filter(end -> end.getNumber() == chain.lastNumber())
                 .map(BackupHeader::getRevision).max(Comparator.naturalOrder());

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * Buffers a cluster's revisions across connections. Each watch begins where the one before it has ended, and all of them share the limits of
@@ -20,6 +22,8 @@ public final class Watches implements AutoCloseable {
     private final Path tempDir;
     private final InstantSource clock;
     private final Deque<Watch> watches = new ArrayDeque<>();
+    /** The revisions that were read, but not dropped. {@link Changes} has already freed them. */
+    private final NavigableMap<Long, Revision> held = new TreeMap<>();
     private long dropped;
 
     /** It has the revisions after {@code start}. The cluster had made those up to {@code unwatched} before the watch began. */
@@ -128,10 +132,10 @@ public final class Watches implements AutoCloseable {
                 || watches.stream().anyMatch(watch -> watch.changes().hasFullSpool());
     }
 
-    /** Returns a revision that has arrived. Earlier ones cannot be read afterwards. */
+    /** Returns a revision that has arrived. Read them in order; each stays in memory until {@link #dropTo}. */
     public Revision read(long revision) {
-        return watchOf(revision).changes().after(revision - 1, 1, Calls.deadline(Duration.ZERO))
-                .getFirst();
+        return held.computeIfAbsent(revision, number -> watchOf(number).changes()
+                .after(number - 1, 1, Calls.deadline(Duration.ZERO)).getFirst());
     }
 
     /** Whether {@code revision} is older than its watch. Then its arrival does not tell its time. */
@@ -147,6 +151,7 @@ public final class Watches implements AutoCloseable {
     /** Frees the revisions up to this one. */
     public void dropTo(long revision) {
         dropped = revision;
+        held.headMap(revision, true).clear();
         while (watches.size() > 1 && watches.getFirst().changes().received() <= revision) {
             watches.remove().changes().close();
         }

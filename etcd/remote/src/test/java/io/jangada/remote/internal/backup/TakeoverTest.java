@@ -5,17 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupWriter;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
 class TakeoverTest {
-    private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final BackupSettings FAST = new BackupSettings(Duration.ofSeconds(2),
+            Duration.ofHours(6), Duration.ofDays(7), Path.of("unused"), InstantSource.system());
     private static final BackupWriter SLOW = BackupWriter.newBuilder().setNumber(7)
             .setLagMillis(60_000).setHeartbeatMillis(120_000).build();
 
     @Test
-    void writerGetsItsOwnLagAndHeartbeat() {
-        assertThat(roundsUntilDue(after(7, SLOW), 1)).isEqualTo(60);
+    void changeWaitsForTheSmallerLagAndAHeartbeatForTheWriters() {
+        assertThat(roundsUntilDue(after(7, SLOW), 1)).isEqualTo(2);
         assertThat(roundsUntilDue(after(7, SLOW), 0)).isEqualTo(180);
     }
 
@@ -36,7 +39,7 @@ class TakeoverTest {
 
     private static Takeover after(long segment, BackupWriter writer) {
         return new Takeover(BackupHeader.newBuilder().setNumber(segment).setWriter(writer).build(),
-                0, ROUND);
+                0, FAST);
     }
 
     private static int roundsUntilDue(Takeover rule, int waitingCount) {
