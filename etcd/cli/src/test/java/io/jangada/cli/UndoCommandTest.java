@@ -324,6 +324,40 @@ class UndoCommandTest {
         assertThat(scene.keys()).containsExactly("/a/1=old");
     }
 
+    /** The proxy hides the revisions outside its namespace, and caches serializable reads. */
+    @Test
+    void worksThroughEtcdsProxyWithANamespace() throws Exception {
+        UndoScene member = start("etcd");
+        String address = MemberUrls.free("proxy").clientUrl().replace("http://", "");
+        keep(new LoggedProcess(folder.resolve("proxy.log")))
+                .start(List.of(System.getProperty("jangada.etcd", "etcd"), "grpc-proxy", "start"),
+                        List.of("--endpoints=" + endpoint(member), "--listen-addr=" + address,
+                                "--namespace=/tenant"))
+                .says("listening for gRPC proxy");
+        UndoScene scene = keep(new UndoScene(address));
+        scene.fill(2, "old");
+        String at = "--at=" + scene.deleteAll();
+        member.put("outside", "hidden");
+        scene.putAndDelete("/a/0");
+
+        assertThat(scene.undo(1, at, "--yes")).contains("skipped 1 key");
+        assertThat(scene.keys()).containsExactly("/a/1=old");
+
+        member.compact();
+        assertThat(scene.undo(1, at, "--yes")).contains("from " + member.revision() + " on");
+    }
+
+    @Test
+    void leaseDoesNotHideThatAnOlderValueReturns() throws Exception {
+        UndoScene scene = start("jangada");
+        long lease = scene.grant();
+        long moment = scene.put("/a/user", "admin", lease);
+        scene.put("/a/user", "guest", lease);
+        scene.deleteAll();
+
+        assertThat(scene.undo(0, "--at=" + moment, "--yes")).contains("without its later changes");
+    }
+
     @Test
     void refusesAnEncryptedNamespaceThatMayBeTerminating() throws Exception {
         UndoScene scene = start("jangada");

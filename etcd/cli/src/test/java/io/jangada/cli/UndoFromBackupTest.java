@@ -127,6 +127,24 @@ class UndoFromBackupTest {
     }
 
     @Test
+    void unprovedChainStillRespectsTheClustersWrites(@TempDir Path folder) throws Exception {
+        Path dest = Files.createDirectory(folder.resolve("backup"));
+        try (ServerHere server = new ServerHere(folder.resolve("own"));
+                UndoScene scene = new UndoScene(server.endpoint())) {
+            duringBackup(scene, dest, folder, () -> scene.fill(2, "old"));
+        }
+        try (ServerHere other = new ServerHere(folder.resolve("other"));
+                UndoScene scene = new UndoScene(other.endpoint())) {
+            scene.putAndDelete("/b");
+            scene.putAndDelete("/a/0");
+
+            scene.undo(1, "--backup=" + dest, "--chain=1", "--at=3", "--yes", "--allow-gaps");
+
+            assertThat(scene.keys()).containsExactly("/a/1=old");
+        }
+    }
+
+    @Test
     void findsTheDeletionOfANamespaceThatWasCreatedAgain(@TempDir Path folder) throws Exception {
         Path dest = Files.createDirectory(folder.resolve("backup"));
         String backup = "--backup=" + dest;

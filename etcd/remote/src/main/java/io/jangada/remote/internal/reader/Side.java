@@ -329,10 +329,11 @@ public final class Side {
     public long compactRevision() {
         long high = revision();
         long low = Math.min(knownCompactRevision, high);
+        // The reads are linearizable, because etcd's grpc-proxy answers serializable ones from its cache.
         for (long probe = low; low < high; probe = low + (high - low) / 2) {
             RangeRequest.Builder read = RangeRequest.newBuilder().setKey(probeKey)
                     .setCountOnly(true)
-                    .setSerializable(true).setRevision(probe);
+                    .setRevision(probe);
             if (Calls.unless(Status.Code.OUT_OF_RANGE, () -> range(read)).isPresent()) {
                 high = probe;
             } else {

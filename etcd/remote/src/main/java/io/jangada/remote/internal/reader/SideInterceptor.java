@@ -11,8 +11,11 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.api.etcd.KVGrpc;
+import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.admission.Restrictions;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Prepares each call to one side. A request has a time limit, a member without a leader ends the call, and an error names the side.
@@ -48,10 +51,20 @@ record SideInterceptor(String side, long timeoutMillis,
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         trailers.put(SIDE, side);
-                        super.onClose(status, trailers);
+                        super.onClose(withOwnCode(status), trailers);
                     }
                 }, headers);
             }
         };
+    }
+
+    /* etcd's grpc-proxy forwards an error's text, but not its code (etcd: rpctypes.EtcdError has no GRPCStatus). */
+    private static Status withOwnCode(Status status) {
+        return status.getCode() != Status.Code.UNKNOWN
+                ? status
+                : Stream.of(EtcdError.values()).map(EtcdError::status)
+                        .filter(known -> Objects.equals(known.getDescription(),
+                                status.getDescription()))
+                        .findFirst().orElse(status);
     }
 }

@@ -25,11 +25,13 @@ import org.jspecify.annotations.Nullable;
  * Reads the cluster's puts in a range, without a gap. The watch stays open between reads, so a compaction does no harm.
  *
  * <p>A watch of a range needs progress notifications to prove that it is complete. If the endpoint sends none, this watches all keys. If
- * the user may not do that, it reads the range at each revision.
+ * the user may not do that, or a proxy hides some keys, it reads the range at each revision.
  */
 final class ClusterPuts implements AutoCloseable {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
+    private static final Duration UNFILTERED_SILENCE_MAX = Duration.ofSeconds(5);
 
     private final ClusterHistory history;
     private final Range range;
@@ -38,6 +40,8 @@ final class ClusterPuts implements AutoCloseable {
     private long seenRevision;
     private @Nullable Changes watch;
     private boolean isFiltered;
+    /** Whether a watch of all keys has left out a revision. */
+    private boolean mustPoll;
 
     /** Begins after {@code revision}. */
     ClusterPuts(ClusterHistory history, Range range, long revision, Path tempDir,
@@ -74,11 +78,14 @@ final class ClusterPuts implements AutoCloseable {
             if (watch == null) {
                 watch = open(side);
             }
-            if (watch == null) {
-                poll(side, revision, puts);
-            } else {
-                follow(watch, revision, puts);
+            if (watch != null && !follow(watch, revision, puts)) {
+                if (isFiltered) {
+                    throw Calls.notYet("the watch has stalled after revision " + seenRevision);
+                }
+                mustPoll = true;
+                close();
             }
+            poll(side, revision, puts);
         } catch (StatusRuntimeException failed) {
             close();
             throw failed instanceof NeedsSnapshot ? new UnknownHistory(Calls.text(failed)) : failed;
@@ -87,6 +94,9 @@ final class ClusterPuts implements AutoCloseable {
 
     private @Nullable Changes open(Side side) {
         Changes.requireReachable(side, seenRevision, "history that undo has read");
+        if (mustPoll) {
+            return null;
+        }
         isFiltered = history.tellsProgress(side);
         if (isFiltered) {
             return Changes.puts(side, range, seenRevision, tempDir);
@@ -98,9 +108,22 @@ final class ClusterPuts implements AutoCloseable {
         return mayReadAll ? Changes.watch(side, seenRevision, tempDir) : null;
     }
 
-    private void follow(Changes changes, long revision, Consumer<KeyValue> puts) {
+    /* Returns false if the watch stalls, or if a watch of all keys leaves out a revision. */
+    private boolean follow(Changes changes, long revision, Consumer<KeyValue> puts) {
+        try {
+            return drain(changes, revision, puts);
+        } catch (NeedsSnapshot gap) {
+            if (isFiltered) {
+                throw gap;
+            }
+            return false;
+        }
+    }
+
+    private boolean drain(Changes changes, long revision, Consumer<KeyValue> puts) {
         changes.after(seenRevision, 0, Calls.deadline(Duration.ZERO)); // Frees the skipped revisions.
-        Duration silenceMax = SILENCE_MAX.plus(ClusterHistory.catchUpTime(revision - seenRevision));
+        Duration silenceMax = (isFiltered ? SILENCE_MAX : UNFILTERED_SILENCE_MAX)
+                .plus(ClusterHistory.catchUpTime(revision - seenRevision));
         Deadline silence = Calls.deadline(silenceMax);
         while (seenRevision < revision) {
             long received = changes.received();
@@ -118,9 +141,10 @@ final class ClusterPuts implements AutoCloseable {
                 next.forEach(one -> meter.accept(one.bytes()));
                 silence = Calls.deadline(silenceMax);
             } else if (silence.isExpired()) {
-                throw Calls.notYet("the watch has stalled after revision " + seenRevision);
+                return false;
             }
         }
+        return true;
     }
 
     private void poll(Side side, long revision, Consumer<KeyValue> puts) {

@@ -42,7 +42,9 @@ final class DeletionList {
     /** Adds a deletion of the backup. If the cluster has it too, an undo needs neither the backup nor its {@code flags}. */
     void add(Deletion deletion, String time, String flags) {
         descendTo(deletion.revision());
-        print(deletion, " " + time, ofCluster.remove(deletion) ? "" : " " + flags);
+        // A Namespace began to terminate earlier, and the cluster may have compacted that.
+        print(deletion, " " + time,
+                ofCluster.remove(deletion) && !deletion.hasNamespace() ? "" : " " + flags);
     }
 
     void finish() {

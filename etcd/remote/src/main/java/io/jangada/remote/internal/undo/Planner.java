@@ -63,10 +63,10 @@ final class Planner {
         if (new KubernetesObject(then.getValue()).isTerminating()) {
             return Fate.PUT_BACK_TERMINATING;
         }
-        if (then.getLease() != 0) {
-            return Fate.PUT_BACK_LEASED;
+        if (later.wasChanged(then)) {
+            return Fate.PUT_BACK_OLDER;
         }
-        return later.wasChanged(then) ? Fate.PUT_BACK_OLDER : Fate.PUT_BACK;
+        return then.getLease() == 0 ? Fate.PUT_BACK : Fate.PUT_BACK_LEASED;
     }
 
     private void compare(List<KeyValue> batch, KeyFile plan) {

@@ -102,7 +102,8 @@ public final class Undo {
         DeletionList list = new DeletionList(history.deletions(countMax, out), countMax, out);
         if (namespace != null && namespace.isTerminating(cluster)) {
             out.accept("The namespace is still terminating. Restore it with: --at "
-                    + cluster.call(Side::revision) + " --overwrite");
+                    + cluster.call(Side::revision) + " --overwrite"
+                    + (backup == null ? "" : ", and the same --backup"));
         } else if (namespace != null) {
             list.includeNamespace();
         }
@@ -190,10 +191,10 @@ public final class Undo {
     private Optional<String> readLater(Origin origin, KeyFile past, LaterWrites later)
             throws IOException {
         boolean isOwnPast = origin.doubt().isEmpty() || history.has(origin.revision(), past);
-        Optional<UnknownHistory> gap = isOwnPast
-                ? later.read(backup)
-                : Optional.of(new UnknownHistory(origin.doubt()));
-        return gap.map(UnknownHistory::getMessage);
+        // An unproved chain may still be the cluster's past, and more known writes can only skip more keys.
+        Optional<UnknownHistory> gap = later.read(backup);
+        return (isOwnPast ? gap : Optional.of(new UnknownHistory(origin.doubt())))
+                .map(UnknownHistory::getMessage);
     }
 
     private boolean plan(Planner planner, KeyFile past, LaterWrites later, KeyFile plan)
