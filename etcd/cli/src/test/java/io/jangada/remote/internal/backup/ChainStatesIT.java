@@ -44,6 +44,33 @@ class ChainStatesIT extends BackupScenario {
     }
 
     @Test
+    void deniedChainOfAnotherWriterStopsNoBackup() throws IOException {
+        backUp();
+        String foreign = new FileName(2, 1, FileName.Kind.SEGMENT).toString();
+        site.files.destination().create(foreign, out -> out.write(0));
+        site.inject(call -> {
+            if (call.name().equals(foreign)) {
+                throw UnreadableFileException.denied("AccessDenied");
+            }
+        });
+        site.start(member);
+        source.put("a");
+
+        assertThat(site.settle(member).getChain()).isEqualTo(1);
+        assertThat(site.linesWith("continuing chain")).isOne();
+    }
+
+    @Test
+    void lostPeriodIsNotReplacedByTheDefault() throws IOException {
+        backUp();
+        site.files.destination().deleteAll(site.names().stream()
+                .filter(file -> file.kind() == FileName.Kind.SEGMENT).map(FileName::toString)
+                .toList());
+
+        assertThat(periodWithoutAFlag(member)).isGreaterThan(BackupSite.NEVER);
+    }
+
+    @Test
     void archivedPeriodIsNotReplacedByTheDefault() throws IOException {
         backUp();
         site.names().forEach(site.readFaults::archive);

@@ -4,7 +4,6 @@ package io.jangada.remote.internal.backup;
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
-import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Identities;
@@ -31,7 +30,7 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
     /** Finds the source's chain. If no member has run since its end, this compares the content, which can take as long as a restore. */
     static ChainEnd find(List<Chain> chains, Side source, Job job) throws IOException {
         Optional<Chain> own = likeliest(chains, source);
-        requireNoDenial(chains.subList(own.map(chains::indexOf).orElse(0), chains.size()));
+        requireNoDenial(own.map(List::of).orElse(chains));
         if (own.isEmpty()) {
             return new ChainEnd(ChainState.NONE,
                     new Segment.Link(BackupHeader.getDefaultInstance(), ByteString.EMPTY), "");
@@ -39,7 +38,7 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
         Segment.Link last = own.get().last().orElseThrow();
         // A newer chain without an intact segment may be the source's too.
         if (last.header().getNumber() < own.get().lastNumber()
-                || chains.getLast().last().isEmpty()) {
+                || chains.getLast().isOrphan()) {
             return new ChainEnd(ChainState.DAMAGED, last, "");
         }
         return job.proof(source).doubtToAppend(own.get())
@@ -50,10 +49,7 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
     /* A missing permission is no reason for a new chain: the operator can grant it, and the old chain then continues. */
     private static void requireNoDenial(List<Chain> candidates) throws IOException {
         for (Chain chain : candidates) {
-            var denial = chain
-                    .damageOf(
-                            new FileName(chain.number(), chain.lastNumber(), FileName.Kind.SEGMENT))
-                    .filter(damage -> damage.isUnreadable() && !damage.isArchived());
+            var denial = chain.denialOfEnd();
             if (denial.isPresent()) {
                 throw new IOException(
                         denial.get().getMessage() + ". Allow that read, or use another DEST");

@@ -46,8 +46,8 @@ final class HistoryRecord {
                 .stream().max(Long::compare).orElse(0L);
         boolean isPeriodHidden = chains.stream()
                 .filter(chain -> chain.number() > newestAncestor
-                        && inventory.unreadable().containsKey(chain.number()))
-                .anyMatch(chain -> chain.damage().stream()
+                        && inventory.chain(chain.number()).isEmpty())
+                .anyMatch(chain -> chain.files().size() > 1 || chain.damage().stream()
                         .anyMatch(DamagedFileException::isUnreadable));
         if (isPeriodHidden && settings.keep().isEmpty()) {
             first.getRetentionBuilder().setKeepMillis(UNLIMITED.toMillis());
@@ -117,7 +117,7 @@ final class HistoryRecord {
                 : "all files, because DEST records no period";
         return Optional
                 .of("keeping " + kept + ": a command that stood by never shortens the retention."
-                        + " To set it, stop all commands, and start one with --keep");
+                        + " To set it, stop all commands, and start one with --keep. After a kill, or if DEST is full, wait three minutes in between");
     }
 
     private void notice(String line) {

@@ -148,7 +148,7 @@ final class Retention {
     void freeSpace(BackupHeader last) throws IOException {
         plan(last);
         if (expired.isEmpty()) {
-            job.say("no file has expired. If DEST is full, add space, or restart this command with a --keep"
+            job.say("no file has expired. If DEST is full, add space, or wait three minutes and restart this command with a --keep"
                     + " that is shorter than the history in \"backup list\", minus one --snapshot-interval."
                     + " That spares the chains that may have another source, so copy those elsewhere and remove them");
         }

@@ -257,7 +257,7 @@ final class Upkeep implements AutoCloseable {
     private boolean isOvertaken(BackupHeader last, Connection source) throws IOException {
         List<Chain> chains = job.files()
                 .chainsAfter(Math.max(last.getChain(), source.checkedChain));
-        if (!chains.isEmpty() && chains.getLast().last().isEmpty()) {
+        if (!chains.isEmpty() && chains.getLast().isOrphan()) {
             return true; // No intact segment shows its owner, and a restore would take it for the latest.
         }
         HistoryProof proof = new HistoryProof(source.side, job.files(), job.settings().tempDir());

@@ -247,6 +247,19 @@ public final class Chain {
         return Optional.ofNullable(damage.get(file));
     }
 
+    /** Why the destination denies reading the last segment, if it does. An archived segment does not count. */
+    public Optional<DamagedFileException> denialOfEnd() throws IOException {
+        return last().filter(end -> end.header().getNumber() == lastNumber()).isPresent()
+                ? Optional.empty()
+                : damageOf(segment(lastNumber()))
+                        .filter(one -> one.isUnreadable() && !one.isArchived());
+    }
+
+    /** Whether no intact segment shows the chain's source. A chain that this user may not read can be intact. */
+    public boolean isOrphan() throws IOException {
+        return last().isEmpty() && denialOfEnd().isEmpty();
+    }
+
     /** The missing segments and the {@link #damage}, in words. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
