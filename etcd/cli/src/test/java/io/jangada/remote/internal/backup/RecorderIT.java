@@ -146,6 +146,34 @@ class RecorderIT extends BackupScenario {
     }
 
     @Test
+    void pausedWriterFindsTheEndAlthoughItsNextSegmentHasExpired() throws IOException {
+        SteppedRecorder second = start();
+        rounds(3 * ROUNDS_PER_HEARTBEAT, second);
+        site.files.destination().delete(writer.recorder.last().next().toString());
+
+        SourceState written = source.put("a");
+        rounds(5, writer);
+
+        assertThat(site.files.chain(1, 0).last().orElseThrow().header().getRevision())
+                .isEqualTo(written.revision());
+    }
+
+    @Test
+    void pausedWriterAddsNoHeartbeatOnceItsChainHasASuccessor() throws IOException {
+        rounds(1, writer);
+        source.restart();
+        source.put("a");
+        member.compact(source.put("b").revision());
+        site.clock.step(Duration.ofHours(1));
+        assertThat(backUp().getChain()).isEqualTo(2);
+
+        writer.recorder.unfollow();
+        writer.recorder.store();
+
+        assertThat(site.latest()).isEqualTo(source.state());
+    }
+
+    @Test
     void missedHeartbeatBringsATakeover() throws IOException {
         SteppedRecorder second = start();
         rounds(ROUNDS_PER_HEARTBEAT + 3, second);

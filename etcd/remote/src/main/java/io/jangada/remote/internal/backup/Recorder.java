@@ -187,7 +187,14 @@ final class Recorder implements AutoCloseable {
     }
 
     private State write() {
-        Appender.Outcome outcome = appender.flush();
+        StaleWriter stale = new StaleWriter(job, last().header());
+        if (!isFollowing && tip().getRevision() == last().header().getRevision()
+                && stale.hasSuccessor()) {
+            return State.LOST; // A late heartbeat would make the two chains look like two live clusters.
+        }
+        Appender.Outcome outcome = hasBacklog() && stale.isNextSegmentPruned()
+                ? Appender.Outcome.TAKEN
+                : appender.flush();
         if (hasFailed && outcome == Appender.Outcome.STORED) {
             job.say("writing again at revision " + last().header().getRevision());
         }
