@@ -46,7 +46,10 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
                 .orElseGet(() -> proved(last, source, job.settings().clock()));
     }
 
-    /* A missing permission is no reason for a new chain: the operator can grant it, and the old chain then continues. */
+    /*
+     * The operator can grant a missing permission, and the old chain then continues. Beside a readable chain of this cluster, a denied one
+     * may be a drill's, and must not stop the backup.
+     */
     private static void requireNoDenial(List<Chain> candidates) throws IOException {
         for (Chain chain : candidates) {
             var denial = chain.denialOfEnd();
