@@ -152,10 +152,30 @@ class RecorderIT extends BackupScenario {
         site.files.destination().delete(writer.recorder.last().next().toString());
 
         SourceState written = source.put("a");
+        writer.inject(call -> {
+            if (call.method().equals("files")) {
+                throw new IOException("the listing fails");
+            }
+        });
+        assertThat(writer.round()).isEqualTo(State.FAILED);
+        writer.inject(Fault.NONE);
         rounds(5, writer);
 
         assertThat(site.files.chain(1, 0).last().orElseThrow().header().getRevision())
                 .isEqualTo(written.revision());
+    }
+
+    @Test
+    void pausedWriterDoesNotRecreateAnExpiredChain() throws IOException {
+        source.put("a");
+        member.compact(source.put("b").revision());
+        site.clock.step(Duration.ofHours(1));
+        assertThat(backUp().getChain()).isEqualTo(2);
+        site.files.destination().deleteAll(
+                site.files.chain(1, 0).files().keySet().stream().map(Object::toString).toList());
+
+        assertThat(writer.round()).isEqualTo(State.LOST);
+        assertThat(site.files.chains()).hasSize(1);
     }
 
     @Test

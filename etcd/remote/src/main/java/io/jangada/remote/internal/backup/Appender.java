@@ -60,7 +60,7 @@ final class Appender implements AutoCloseable {
         FAILED,
         /** Another command has written the next segment. */
         TAKEN,
-        /** The remaining rounds may belong to another history. */
+        /** The remaining rounds may belong to another history, or to a newer chain. */
         UNPROVEN
     }
 

@@ -187,14 +187,12 @@ final class Recorder implements AutoCloseable {
     }
 
     private State write() {
-        StaleWriter stale = new StaleWriter(job, last().header());
-        if (!isFollowing && tip().getRevision() == last().header().getRevision()
-                && stale.hasSuccessor()) {
-            return State.LOST; // A late heartbeat would make the two chains look like two live clusters.
-        }
-        Appender.Outcome outcome = hasBacklog() && stale.isNextSegmentPruned()
-                ? Appender.Outcome.TAKEN
-                : appender.flush();
+        boolean isLateHeartbeat = !isFollowing
+                && tip().getRevision() == last().header().getRevision();
+        Appender.Outcome outcome = hasBacklog()
+                ? new StaleWriter(job, last().header()).obstacle(isLateHeartbeat)
+                        .orElseGet(appender::flush)
+                : Appender.Outcome.STORED;
         if (hasFailed && outcome == Appender.Outcome.STORED) {
             job.say("writing again at revision " + last().header().getRevision());
         }

@@ -2,43 +2,59 @@
 package io.jangada.remote.internal.backup;
 
 import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.backup.Appender.Outcome;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.FileName;
 import java.io.IOException;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.Optional;
 
-/**
- * Finds out whether another command has moved on from the segment {@code last}, although the next segment's name is free. The methods
- * block. If DEST fails, they return false, and leave the report to the write that follows.
- */
+/** Finds out whether another command has moved on from the segment {@code last}, although the next segment's name is free. */
 record StaleWriter(Job job, BackupHeader last) {
-    /** Whether another command has taken the chain over, and has already deleted the next segment as expired. */
-    boolean isNextSegmentPruned() {
-        if (last.getNumber() == 0 || job.nowMillis() - last.getTimeMillis() < job.heartbeat()
-                .plus(job.settings().lagMax()).toMillis()) {
-            return false; // A writer that is on time pays no listing.
-        }
+    /**
+     * Why the writer must not append; empty if it may. Blocks, but a writer that is on time and has its source pays no request.
+     *
+     * @param isLateHeartbeat whether the writer has lost its source, and has no revision to store. Its segment would make this chain and a
+     *     successor look like two live clusters
+     */
+    Optional<Outcome> obstacle(boolean isLateHeartbeat) {
         try {
-            Set<Long> later = job.files().chain(last.getChain(), last.getNumber() + 1)
-                    .numbers(FileName.Kind.SEGMENT);
-            return !later.isEmpty() && !later.contains(last.getNumber() + 1);
-        } catch (IOException ignored) {
-            return false;
+            if (isLateHeartbeat && hasSuccessor()) {
+                return Optional.of(Outcome.UNPROVEN);
+            }
+            return isOverdue() ? findPruning() : Optional.empty();
+        } catch (IOException failed) {
+            job.failed("write to " + job.files().destination(), failed);
+            return Optional.of(Outcome.FAILED);
         }
     }
 
-    /** Whether a newer chain records that it continues this chain's source. */
-    boolean hasSuccessor() {
-        try {
-            for (Chain newer : job.files().chainsAfter(last.getChain())) {
-                if (newer.last().filter(end -> end.header().getRetention().getAncestry()
-                        .getSameSourceList().contains(last.getChain())).isPresent()) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (IOException ignored) {
-            return false;
+    private boolean isOverdue() {
+        return last.getNumber() > 0 && job.nowMillis() - last.getTimeMillis() >= job.heartbeat()
+                .plus(job.settings().lagMax()).toMillis();
+    }
+
+    /* The other command's retention may have deleted the next segment, or the whole chain. */
+    private Optional<Outcome> findPruning() throws IOException {
+        NavigableSet<Long> left = job.files().chain(last.getChain(), last.getNumber())
+                .numbers(FileName.Kind.SEGMENT);
+        if (left.isEmpty()) {
+            return job.files().chainsAfter(last.getChain()).isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(Outcome.UNPROVEN);
         }
+        return left.last() > last.getNumber() && !left.contains(last.getNumber() + 1)
+                ? Optional.of(Outcome.TAKEN)
+                : Optional.empty();
+    }
+
+    private boolean hasSuccessor() throws IOException {
+        for (Chain newer : job.files().chainsAfter(last.getChain())) {
+            if (newer.last().filter(end -> end.header().getRetention().getAncestry()
+                    .getSameSourceList().contains(last.getChain())).isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 }
