@@ -166,6 +166,19 @@ class RecorderIT extends BackupScenario {
     }
 
     @Test
+    void pausedWriterWithoutASegmentStaysOutOfAPrunedChain() throws IOException {
+        var unborn = writer.recorder.last().header().toBuilder().setNumber(0).build();
+        site.files.destination().delete(new FileName(1, 1, FileName.Kind.SEGMENT).toString());
+        site.clock.step(Duration.ofHours(1));
+
+        assertThat(new StaleWriter(writer.job, unborn).obstacle(false))
+                .contains(Appender.Outcome.TAKEN);
+        assertThat(
+                new StaleWriter(writer.job, unborn.toBuilder().setChain(2).build()).obstacle(false))
+                .isEmpty();
+    }
+
+    @Test
     void pausedWriterDoesNotRecreateAnExpiredChain() throws IOException {
         source.put("a");
         member.compact(source.put("b").revision());

@@ -30,7 +30,7 @@ record StaleWriter(Job job, BackupHeader last) {
     }
 
     private boolean isOverdue() {
-        return last.getNumber() > 0 && job.nowMillis() - last.getTimeMillis() >= job.heartbeat()
+        return job.nowMillis() - last.getTimeMillis() >= job.heartbeat()
                 .plus(job.settings().lagMax()).toMillis();
     }
 
