@@ -9,7 +9,7 @@
   </parent>
   <artifactId>jangada-packages</artifactId>
   <name>Jangada packages</name>
-  <description>The program as an archive with a runtime, a Debian package, OCI images and a Helm chart</description>
+  <description>The program as an archive with a runtime, a Debian package, container images and a Helm chart</description>
   <properties>
     <release.skip>true</release.skip>
     <cli.target>${root.dir}/etcd/cli/${target.dir}</cli.target>
@@ -221,7 +221,8 @@
             <image>${image.name}</image>
           </to>
           <container>
-            <format>OCI</format>
+            <!-- Only in this format does containerd expand a short image name to the full name that the kubelet asks for. -->
+            <format>Docker</format>
             <entrypoint>INHERIT</entrypoint>
             <args>/usr/local/bin/etcd</args>
             <workingDirectory>/var/lib/etcd</workingDirectory>

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An OCI image, read by the image layout's specification. A copy of this machine stands in for the base image. */
+/** An image archive in the format of {@code docker save}. A copy of this machine stands in for the base image. */
 record Image(Path file, JsonObject manifest) {
     private static final String UNPACK = """
             for layer in $2; do tar -xOf "$1" "$layer" | tar --warning=none -xzpf - --keep-directory-symlink -C "$3"; done
@@ -24,11 +24,11 @@ record Image(Path file, JsonObject manifest) {
     static Image of(String architecture) throws Exception {
         Path file = Built.file("-image-" + architecture + ".tar");
         return new Image(file,
-                json(file, blob(json(file, "index.json").getAsJsonArray("manifests").get(0))));
+                json(file, "manifest.json").getAsJsonArray().get(0).getAsJsonObject());
     }
 
     JsonObject configuration() throws Exception {
-        return json(file, blob(manifest.get("config")));
+        return json(file, manifest.get("Config").getAsString()).getAsJsonObject();
     }
 
     /** The defaults for a container. */
@@ -55,16 +55,11 @@ record Image(Path file, JsonObject manifest) {
 
     private String layers() {
         return String.join(" ",
-                manifest.getAsJsonArray("layers").asList().stream().map(Image::blob).toList());
+                manifest.getAsJsonArray("Layers").asList().stream().map(JsonElement::getAsString)
+                        .toList());
     }
 
-    private static String blob(JsonElement descriptor) {
-        return "blobs/"
-                + descriptor.getAsJsonObject().get("digest").getAsString().replace(':', '/');
-    }
-
-    private static JsonObject json(Path file, String name) throws Exception {
-        return JsonParser.parseString(Programs.run("tar", "-xOf", file.toString(), name))
-                .getAsJsonObject();
+    private static JsonElement json(Path file, String name) throws Exception {
+        return JsonParser.parseString(Programs.run("tar", "-xOf", file.toString(), name));
     }
 }

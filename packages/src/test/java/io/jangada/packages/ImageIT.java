@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The OCI images. */
+/** The container images. */
 @Tag("thorough")
 @Tag("packages")
 class ImageIT {
@@ -31,6 +31,8 @@ class ImageIT {
             throws Exception {
         Image image = Image.of(architecture);
         assertThat(image.configuration().get("architecture").getAsString()).isEqualTo(architecture);
+        assertThat(image.manifest().get("RepoTags").getAsString())
+                .isEqualTo("jangada:" + Built.VERSION);
         assertThat(Files.size(image.file())).isLessThan(LAYERS_BYTES_MAX);
         image.unpack(folder);
         Path home = folder.resolve("usr/local");
