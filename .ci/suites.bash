@@ -26,7 +26,7 @@ own_files() {
         "$cli_tests"/{MixedCluster,Release,ReleaseCache,LargeRequests,BulkKeys,Ledger,PacedLoad,Calls,Logins}.java
       ;;
     packages)
-      echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{rollout,migrate,backup,undo} docs/server/{kubeadm,moving,disasters,undo}.md \
+      echo packages etcd/cli/pom.xml etcd/cli/src/main/{assembly,dist} "$cli"/internal/{chart,migrate,backup,undo} docs/server/{kubeadm,moving,disasters,undo}.md \
         etcd/remote verification/build-release
       ;;
     browser) echo verification/console-test "$server/console" etcd/server/src/main/resources "$cli/demo" ;;

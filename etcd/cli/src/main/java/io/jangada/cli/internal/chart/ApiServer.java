@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli.internal.rollout;
+package io.jangada.cli.internal.chart;
 
 import static java.util.Objects.requireNonNullElse;
 

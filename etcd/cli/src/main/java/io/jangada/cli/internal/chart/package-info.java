@@ -3,6 +3,6 @@
  * state: it looks at the release, takes one step, and looks again. So it may be killed at any moment.
  */
 @NullMarked
-package io.jangada.cli.internal.rollout;
+package io.jangada.cli.internal.chart;
 
 import org.jspecify.annotations.NullMarked;
