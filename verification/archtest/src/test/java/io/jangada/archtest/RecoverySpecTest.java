@@ -142,6 +142,19 @@ class RecoverySpecTest {
                 .contains("Invariant NoFounderStopsTooEarly is violated");
     }
 
+    @Test
+    void podsOfTheChartKeepOneHistory() throws Exception {
+        assertThat(check("ChartFounding", model("ChartFounding.cfg"))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @ValueSource(strings = {"all", "surplus", "same", "uid", "unused"})
+    void podsOfTheChartNeedEachGuard(String guard) throws Exception {
+        assertThat(check("ChartFounding", without(model("ChartFounding.cfg"), guard)))
+                .contains("Invariant OneHistory is violated");
+    }
+
     /** The first model has rivals, the second one elections and moves, and the third one members that do not know each other. */
     @ParameterizedTest
     @ValueSource(strings = {"RecoveriesMax = 2", "TermMax = 1, RecoveriesMax = 1",
