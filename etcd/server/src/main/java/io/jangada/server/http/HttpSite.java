@@ -6,6 +6,7 @@ import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.TlsConfig;
 import io.jangada.server.console.Console;
 import io.jangada.server.console.ConsoleFiles;
+import io.jangada.server.internal.services.health.MemberView;
 import io.jangada.server.internal.services.health.ReportService;
 import io.jangada.server.internal.transport.Listings;
 import io.jangada.server.member.LocalMember;
@@ -19,7 +20,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Everything that a member serves over HTTP: health, version, metrics, and the JSON API. Thread-safe. */
 public final class HttpSite implements AutoCloseable {
@@ -29,8 +29,8 @@ public final class HttpSite implements AutoCloseable {
     private final LocalChannel services;
     private final HttpPipeline clients;
     private final HttpPipeline metricsOnly;
-    /** The starting thread writes it once; the Netty loops read it. */
-    private volatile @Nullable Supplier<CompletableFuture<String>> findings;
+    private final ReportEndpoint findings = new ReportEndpoint();
+    private final ReportEndpoint view = new ReportEndpoint();
 
     /**
      * The site of one member.
@@ -91,10 +91,11 @@ public final class HttpSite implements AutoCloseable {
         this.services = services;
         HttpAccess access = new HttpAccess(config.http());
         Duration stallTimeout = config.limits().stallTimeout();
-        this.metricsOnly = new HttpPipeline(access, HttpRoutes.of(probes), FRAME_BYTES,
-                stallTimeout);
         Map<String, HttpEndpoint> all = new TreeMap<>(probes);
-        all.put(ReportService.PATH, this::findings);
+        all.put(MemberView.PATH, view::respond);
+        this.metricsOnly = new HttpPipeline(access, HttpRoutes.of(new TreeMap<>(all)), FRAME_BYTES,
+                stallTimeout);
+        all.put(ReportService.PATH, findings::respond);
         all.put("/version", HttpSite::version);
         all.put("/debug/vars", new VarsEndpoint(member));
         Gateway gateway = config.http().gateway()
@@ -125,22 +126,12 @@ public final class HttpSite implements AutoCloseable {
 
     /** Answers {@code /health/findings} with the JSON from {@code source}, from now on. */
     public void showFindings(Supplier<CompletableFuture<String>> source) {
-        findings = source;
+        findings.show(source);
     }
 
-    private void findings(HttpExchange exchange) {
-        if (!exchange.isGet()) {
-            return;
-        }
-        Supplier<CompletableFuture<String>> source = findings;
-        if (source == null) {
-            exchange.send(HttpResponseStatus.SERVICE_UNAVAILABLE, HttpExchange.TEXT,
-                    "the member is starting\n");
-        } else {
-            var unusedEnd = source.get()
-                    .thenAccept(
-                            json -> exchange.send(HttpResponseStatus.OK, HttpExchange.JSON, json));
-        }
+    /** Answers {@code /health/member} with the JSON from {@code source}, from now on. The source must not block. */
+    public void showView(Supplier<String> source) {
+        view.show(() -> CompletableFuture.completedFuture(source.get()));
     }
 
     private static void version(HttpExchange exchange) {

@@ -13,6 +13,7 @@ import io.jangada.server.console.Console;
 import io.jangada.server.internal.services.duties.LazyMember;
 import io.jangada.server.internal.services.health.Checkup;
 import io.jangada.server.internal.services.health.FormerPeers;
+import io.jangada.server.internal.services.health.MemberView;
 import io.jangada.server.internal.services.health.ReportService;
 import io.jangada.server.internal.services.health.StandbyFacts;
 import io.jangada.server.internal.services.load.RecentClients;
@@ -77,6 +78,9 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         ports.console().showClients(reports::topJson);
         ports.console().showHealth(() -> checkup.latest().json());
         ports.site().showFindings(reports::forAnyone);
+        ports.site().showView(() -> MemberView.of(group.member().config().name(),
+                group.data().identity().clusterId(), group.data().origin(), group.member().status())
+                .json());
         return reports;
     }
 

@@ -17,6 +17,7 @@ import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -220,6 +221,19 @@ public final class DataDirectory implements AutoCloseable {
     /** Whether {@code dataDir} has a member, which continues when the program starts. */
     public static boolean hasMember(Path dataDir) throws IOException {
         return new TextCopies(dataDir.resolve("member"), IDENTITY).exists();
+    }
+
+    /** Whether {@code dataDir} is missing, or holds nothing but what a refused first start has left. */
+    public static boolean isEmpty(Path dataDir) throws StartException {
+        Path directory = dataDir.resolve("member");
+        try (var files = Files.list(dataDir)) {
+            return files.allMatch(file -> file.equals(directory) || file.endsWith("lost+found"))
+                    && (Files.notExists(directory) || hasNoMember(directory));
+        } catch (NoSuchFileException ignored) {
+            return true;
+        } catch (IOException failed) {
+            throw unusable(dataDir, failed);
+        }
     }
 
     /** The identity of the member in {@code dataDir}. Changes nothing. */
