@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import io.jangada.cli.internal.chart.PodStart;
 import io.jangada.cli.log.Logging;
 import io.jangada.cli.print.StandardError;
 import io.jangada.cli.tracing.Collector;
@@ -89,7 +90,7 @@ final class ServerCommand implements Callable<Integer> {
     static EtcdServer startForTraining(List<String> arguments)
             throws FlagSyntaxException, ConfigException, StartException {
         ServerCommand command = new ServerCommand();
-        command.start(FlagValues.of(FlagArguments.parse(arguments), Map.of()));
+        command.start(FlagValues.of(FlagArguments.parse(arguments), Map.of()), Map.of());
         return Objects.requireNonNull(command.server);
     }
 
@@ -133,7 +134,7 @@ final class ServerCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
         boolean hasStopped = false;
         try {
-            serve(start(flags));
+            serve(start(flags, System.getenv()));
             hasStopped = true;
             return 0;
         } finally {
@@ -163,7 +164,8 @@ final class ServerCommand implements Callable<Integer> {
 
     private record Setup(ServerConfig config, ServerOptions options) {}
 
-    private Setup start(FlagValues flags) throws ConfigException, StartException {
+    private Setup start(FlagValues flags, Map<String, String> environment)
+            throws ConfigException, StartException {
         LogFlags log = LogFlags.of(flags);
         ServerConfig config = ServerFlags.config(flags);
         ServerOptions options = ServerOptions.of(flags);
@@ -174,13 +176,18 @@ final class ServerCommand implements Callable<Integer> {
         if (tracing.isPresent()) {
             collector = new Collector(tracing.get(), flags.text("distributed-tracing-instance-id"));
         }
-        if (flags.bool("force-new-cluster")) { // Only here: a restart within the process must keep the members that were added since.
+        ServerConfig restartConfig = config;
+        if (environment.containsKey(PodStart.VARIABLE)) {
+            PodStart pod = new PodStart(flags, environment);
+            config = pod.awaitConfig();
+            restartConfig = pod.restartConfig();
+        } else if (flags.bool("force-new-cluster")) { // Only here: a restart within the process must keep the members that were added since.
             ForcedCluster.begin(config);
         }
         server = started(config, options);
         logStart(config);
         SizesLine.log(config);
-        return new Setup(config, options);
+        return new Setup(restartConfig, options);
     }
 
     /* The settings have the names of their flags, as in etcd's first log line. None of them is a secret. */

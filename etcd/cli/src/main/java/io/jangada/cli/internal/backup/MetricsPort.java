@@ -3,7 +3,7 @@ package io.jangada.cli.internal.backup;
 
 import com.google.common.net.HostAndPort;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.jangada.cli.internal.http.SmallHttpServer;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -11,20 +11,14 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
-/** Serves {@code /metrics} over plain HTTP. Each request has its own thread, so a stalled client delays no other. */
+/** Serves {@code /metrics} over plain HTTP. */
 final class MetricsPort implements AutoCloseable {
     static final String FLAG = "--metrics-address";
-    private static final int CONNECTIONS_MAX = 64;
-    private static final int EXCHANGE_SECONDS_MAX = 30;
     private static final int NO_BODY = -1;
     private static final int CHUNKED = 0;
 
-    private final HttpServer server;
-    private final ExecutorService threads = Executors
-            .newCachedThreadPool(Thread.ofPlatform().daemon().name("backup-metrics").factory());
+    private final SmallHttpServer server;
 
     /**
      * Listens at {@code address}.
@@ -32,24 +26,14 @@ final class MetricsPort implements AutoCloseable {
      * @throws CommandFailure if the address is invalid or taken
      */
     MetricsPort(String address, PrometheusRegistry registry) {
-        limit("jdk.httpserver.maxConnections", CONNECTIONS_MAX);
-        limit("sun.net.httpserver.maxReqTime", EXCHANGE_SECONDS_MAX);
-        limit("sun.net.httpserver.maxRspTime", EXCHANGE_SECONDS_MAX);
         try {
-            server = HttpServer.create(parse(address), 0, "/",
+            server = new SmallHttpServer(parse(address), "backup-metrics",
                     exchange -> respond(exchange, registry));
         } catch (IOException failed) {
             throw CommandFailure.error(
                     "cannot listen at " + FLAG + " " + GoText.quoted(address) + ": "
                             + failed.getMessage());
         }
-        server.setExecutor(threads);
-        server.start();
-    }
-
-    /* The JDK's server has no limits by default, and takes them only from system properties. */
-    private static void limit(String property, int value) {
-        System.getProperties().putIfAbsent(property, Integer.toString(value));
     }
 
     private static InetSocketAddress parse(String address) {
@@ -91,7 +75,6 @@ final class MetricsPort implements AutoCloseable {
 
     @Override
     public void close() {
-        server.stop(0);
-        threads.shutdownNow();
+        server.close();
     }
 }

@@ -23,8 +23,7 @@ final class PodHealth {
         if (pod.has("metadata", "deletionTimestamp")) {
             return Release.Health.TERMINATING;
         }
-        if (!pod.at("status", "containerStatuses").item("name", CONTAINER).has("state",
-                "running")) {
+        if (!isRunning(pod)) {
             return Release.Health.STOPPED;
         }
         Fields ready = pod.at("status", "conditions").item("type", "Ready");
@@ -42,13 +41,30 @@ final class PodHealth {
         return now.isBefore(since.plus(minReady)) ? Release.Health.READY : Release.Health.AVAILABLE;
     }
 
+    /** Blocks while it asks the pod. */
+    static PodReport report(Fields pod) {
+        return isRunning(pod) && pod.has("status", "podIP")
+                ? PodReport.ask(pod.text("metadata", "name"), pod.text("status", "podIP"),
+                        metricsPort(pod))
+                : new PodReport.Silent("its container does not run");
+    }
+
+    private static boolean isRunning(Fields pod) {
+        return pod.at("status", "containerStatuses").item("name", CONTAINER).has("state",
+                "running");
+    }
+
+    private static int metricsPort(Fields pod) {
+        return pod.at("spec", "containers").item("name", CONTAINER).at("ports")
+                .item("name", "metrics").number("containerPort");
+    }
+
     /* The status lags. The pods of a dead node look ready for most of a minute (kube-controller-manager: --node-monitor-grace-period). */
     private static boolean answersReady(Fields pod) {
-        int port = pod.at("spec", "containers").item("name", CONTAINER).at("ports")
-                .item("name", "metrics")
-                .number("containerPort");
         URI readyz = URI
-                .create("http://" + NetUtil.toSocketAddressString(pod.text("status", "podIP"), port)
+                .create("http://"
+                        + NetUtil.toSocketAddressString(pod.text("status", "podIP"),
+                                metricsPort(pod))
                         + "/readyz");
         try {
             var call = (HttpURLConnection) readyz.toURL().openConnection(Proxy.NO_PROXY);

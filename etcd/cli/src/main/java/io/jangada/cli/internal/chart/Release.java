@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.chart;
 
+import io.jangada.server.internal.services.health.MemberView;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.Optional;
  * @param replicas how many pods the StatefulSet wants
  * @param pods those that exist, in the order of their ordinals
  * @param claims the claims of their volumes, which outlive the pods
- * @param isFounded whether a member with an empty volume would join the cluster, instead of founding it
+ * @param isFounded whether a member with an empty volume can only join a cluster, even if all volumes are empty
  * @param isShrinking whether the hook that removes members runs
  */
 record Release(int replicas, List<Pod> pods, List<Claim> claims, boolean isFounded,
@@ -44,7 +45,17 @@ record Release(int replicas, List<Pod> pods, List<Claim> claims, boolean isFound
      * @param uid tells it from earlier and later pods of the same name
      * @param isOutdated whether it was made from an earlier template
      */
-    record Pod(int ordinal, String uid, Health health, boolean isOutdated) {
+    record Pod(int ordinal, String uid, Health health, boolean isOutdated, PodReport report) {
+        boolean isEmpty() {
+            return report instanceof PodReport.Empty;
+        }
+
+        Optional<MemberView> view() {
+            return report instanceof PodReport.Member(var view)
+                    ? Optional.of(view)
+                    : Optional.empty();
+        }
+
         boolean isReady() {
             return health == Health.READY || health == Health.AVAILABLE;
         }
@@ -53,9 +64,11 @@ record Release(int replicas, List<Pod> pods, List<Claim> claims, boolean isFound
     /**
      * The claim of a member's volume.
      *
+     * @param isBound whether it has a volume yet
      * @param isRetired whether a job has begun to remove the member that used the volume. A removed member's data never starts again
      */
-    record Claim(int ordinal, String uid, boolean isRetired, boolean isTerminating) {}
+    record Claim(int ordinal, String uid, boolean isBound, boolean isRetired,
+            boolean isTerminating) {}
 
     Optional<Pod> pod(int ordinal) {
         return pods.stream().filter(pod -> pod.ordinal() == ordinal).findAny();
@@ -66,7 +79,14 @@ record Release(int replicas, List<Pod> pods, List<Claim> claims, boolean isFound
     }
 
     boolean isAvailable(int ordinal) {
-        return pod(ordinal).filter(pod -> pod.health() == Health.AVAILABLE).isPresent();
+        return pod(ordinal).filter(pod -> pod.health() == Health.AVAILABLE && !pod.isEmpty()
+                && !(pod.report() instanceof PodReport.Silent)).isPresent();
+    }
+
+    /** Whether each volume has a pod that reports it empty. */
+    boolean isEmpty() {
+        return claims.stream().filter(Claim::isBound)
+                .allMatch(claim -> pod(claim.ordinal()).filter(Pod::isEmpty).isPresent());
     }
 
     long readyCount() {

@@ -1,13 +1,20 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.chart;
 
+import com.google.gson.JsonObject;
+import io.jangada.remote.internal.output.CommandFailure;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -20,27 +27,56 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
 
     private static final String STATE = "ETCD_INITIAL_CLUSTER_STATE";
     private static final String RETIRED = "jangada-retired";
+    /** The chart has at most seven pods. */
+    private static final String ORDINAL = "-[0-6]";
     private static final String PODS = "pods";
     private static final String CLAIMS = "persistentvolumeclaims";
 
+    /** The release {@code name}, as a pod with {@code environment} sees it. {@code account} has the files of its service account. */
+    static ReleaseObjects of(String name, Path account, Map<String, String> environment)
+            throws IOException {
+        String address = NetUtil.toSocketAddressString(
+                variable("KUBERNETES_SERVICE_HOST", environment),
+                Integer.parseInt(variable("KUBERNETES_SERVICE_PORT", environment)));
+        return new ReleaseObjects(new ApiServer(address, account),
+                Files.readString(account.resolve("namespace")).strip(), name);
+    }
+
+    private static String variable(String name, Map<String, String> environment) {
+        return Optional.ofNullable(environment.get(name)).orElseThrow(
+                () -> CommandFailure.error(name + " is not set: this command runs only in a pod"));
+    }
+
+    int replicas() throws IOException {
+        return api.get(setPath()).number("spec", "replicas");
+    }
+
+    /**
+     * The claims of the members' volumes, in order. A StatefulSet finds a claim by its name, and one that was made by hand may have no labels.
+     * One request gives them as they were at one moment.
+     */
+    List<Release.Claim> claims() throws IOException {
+        return numbered(api.get(path(CLAIMS)).list("items").stream(), "data-" + name)
+                .map(ReleaseObjects::claim)
+                .sorted(Comparator.comparingInt(Release.Claim::ordinal)).toList();
+    }
+
     /** Before the installation, a release has no replicas. */
     Release look() throws IOException {
-        String setPath = "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name;
-        if (api.lacks(setPath)) {
+        if (api.lacks(setPath())) {
             return new Release(0, List.of(), List.of(), false, false);
         }
-        Fields set = api.get(setPath);
+        Fields set = api.get(setPath());
         if (set.number("status", "observedGeneration") < set.number("metadata", "generation")) {
             throw new IOException("the controller has not seen the new StatefulSet yet");
         }
         boolean isFounded = api.get(configPath()).has("data", STATE);
-        boolean isShrinking = list(PODS, "jangada-shrink")
+        boolean isShrinking = pods("jangada-shrink")
                 .filter(pod -> !pod.has("metadata", "deletionTimestamp"))
                 .anyMatch(
                         pod -> List.of("Pending", "Running").contains(pod.text("status", "phase")));
-        List<Release.Claim> claims = numbered(CLAIMS, "data-" + name).map(ReleaseObjects::claim)
-                .toList();
-        List<Release.Pod> pods = numbered(PODS, name).map(pod -> pod(pod, set)).toList();
+        List<Release.Claim> claims = claims();
+        List<Release.Pod> pods = numbered(pods("jangada"), name).map(pod -> pod(pod, set)).toList();
         return new Release(set.number("spec", "replicas"), pods, claims, isFounded, isShrinking);
     }
 
@@ -49,12 +85,12 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
         String revision = pod.text("metadata", "labels", "controller-revision-hash");
         return new Release.Pod(ordinal(pod), pod.text("metadata", "uid"),
                 PodHealth.of(pod, minReady, Instant.now()),
-                !revision.equals(set.text("status", "updateRevision")));
+                !revision.equals(set.text("status", "updateRevision")), PodHealth.report(pod));
     }
 
     private static Release.Claim claim(Fields claim) {
         return new Release.Claim(ordinal(claim), claim.text("metadata", "uid"),
-                claim.has("metadata", "labels", RETIRED),
+                claim.has("spec", "volumeName"), claim.has("metadata", "labels", RETIRED),
                 claim.has("metadata", "deletionTimestamp"));
     }
 
@@ -63,18 +99,17 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
         return Integer.parseInt(numbered.substring(numbered.lastIndexOf('-') + 1));
     }
 
-    /* Other objects may have the members' labels too, such as a claim for backups. */
-    private Stream<Fields> numbered(String resource, String prefix) throws IOException {
-        return list(resource, "jangada")
+    private static Stream<Fields> numbered(Stream<Fields> objects, String prefix) {
+        return objects
                 .filter(object -> object.text("metadata", "name")
-                        .matches(Pattern.quote(prefix) + "-\\d{1,9}"));
+                        .matches(Pattern.quote(prefix) + ORDINAL));
     }
 
-    private Stream<Fields> list(String resource, String application) throws IOException {
+    private Stream<Fields> pods(String application) throws IOException {
         String labels = "app.kubernetes.io/instance=" + name + ",app.kubernetes.io/name="
                 + application;
         return api
-                .get(path(resource) + "?labelSelector="
+                .get(path(PODS) + "?labelSelector="
                         + URLEncoder.encode(labels, StandardCharsets.UTF_8))
                 .list("items").stream();
     }
@@ -88,6 +123,9 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
 
     void retire(Release.Claim claim) throws IOException {
         Fields stored = api.get(path(claim));
+        if (!stored.has("metadata", "labels")) {
+            stored.at("metadata").json().getAsJsonObject().add("labels", new JsonObject());
+        }
         stored.at("metadata", "labels").json().getAsJsonObject().addProperty(RETIRED, "true");
         api.send("PUT", path(claim), stored.json());
     }
@@ -110,6 +148,10 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
     /** Options that keep a deletion from hitting a later object of the same name. */
     private static Map<String, ?> only(String uid) {
         return Map.of("preconditions", Map.of("uid", uid));
+    }
+
+    private String setPath() {
+        return "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name;
     }
 
     private String configPath() {

@@ -3,13 +3,10 @@ package io.jangada.cli.internal.chart;
 
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.remote.internal.output.CommandFailure;
-import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,20 +43,12 @@ public final class RolloutCommand implements Callable<Integer> {
                     .badArguments("--members is " + wanted + ", but must be 1 to " + peerUrls.size()
                             + ", the number of peer URLs");
         }
-        String address = NetUtil.toSocketAddressString(variable("KUBERNETES_SERVICE_HOST"),
-                Integer.parseInt(variable("KUBERNETES_SERVICE_PORT")));
-        var objects = new ReleaseObjects(new ApiServer(address, account),
-                Files.readString(account.resolve("namespace")).strip(), release);
+        var objects = ReleaseObjects.of(release, account, System.getenv());
         var members = new Members(client, peerUrls);
         new Rollout(objects, members).run(seen -> {
             var rules = new RolloutRules(seen, wanted, members::ids);
             return shrinks ? rules.shrink() : rules.rollOut();
         });
         return 0;
-    }
-
-    private static String variable(String name) {
-        return Optional.ofNullable(System.getenv(name)).orElseThrow(
-                () -> CommandFailure.error(name + " is not set: this command runs only in a pod"));
     }
 }

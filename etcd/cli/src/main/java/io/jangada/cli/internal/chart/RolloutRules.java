@@ -21,11 +21,11 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
 
     /** The next step before Helm lowers the number of pods. Kubernetes then deletes only pods that are no members any more. */
     Step shrink() {
-        if (release.replicas() <= wanted) {
+        if (release.replicas() <= wanted || release.isEmpty()) {
             return new Step.Done();
         }
         // The new, smaller disruption budget would count a removed member that still looks ready.
-        return removeSurplus(members.get()).orElseGet(
+        return awaitOneCluster().or(() -> removeSurplus(members.get())).orElseGet(
                 () -> release.pods().stream()
                         .anyMatch(pod -> pod.ordinal() >= wanted && pod.isReady())
                                 ? new Step.Wait("a removed member still runs")
@@ -45,7 +45,8 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
         if (!release.isFounded() && release.readyCount() > 0) {
             return new Step.MarkFounded();
         }
-        return restartBroken().or(this::changeMembers).or(this::awaitWanted).or(this::restartReady)
+        return restartBroken().or(this::awaitOneCluster).or(this::changeMembers)
+                .or(this::awaitWanted).or(this::restartReady)
                 .orElseGet(Step.Done::new);
     }
 
@@ -62,14 +63,19 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
                 .noneMatch(one -> one.isReady() || one.health() == Release.Health.UNREADY);
         return switch (pod.health()) {
             case STOPPED -> true;
-            case STUCK -> hasMajority || isClusterDown;
-            case UNREADY -> hasMajority;
+            case STUCK -> pod.isEmpty() || hasMajority || isClusterDown;
+            case UNREADY -> pod.isEmpty() || hasMajority;
             case TERMINATING, READY, AVAILABLE -> false;
         };
     }
 
+    private Optional<Step> awaitOneCluster() {
+        return Agreement.of(release.pods().stream()).splitBrain().map(Step.Wait::new);
+    }
+
     private Optional<Step> changeMembers() {
         boolean mayDiffer = release.readyCount() != wanted
+                || Agreement.of(wantedPods()).countsOtherThan(wanted)
                 || release.claims().stream().anyMatch(claim -> claim.ordinal() >= wanted);
         if (!mayDiffer || release.readyCount() == 0) {
             return Optional.empty();
@@ -114,7 +120,29 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
 
     private Optional<Step> awaitWanted() {
         return IntStream.range(0, wanted).filter(ordinal -> !release.isAvailable(ordinal)).boxed()
-                .findFirst().map(ordinal -> new Step.Wait("pod " + ordinal + " is not available"));
+                .findFirst()
+                .map(ordinal -> "pod " + ordinal + " is not available" + explain(ordinal))
+                .or(() -> Agreement.of(wantedPods()).dissent()).map(Step.Wait::new);
+    }
+
+    private String explain(int ordinal) {
+        PodReport report = release.pod(ordinal).map(Release.Pod::report)
+                .orElse(new PodReport.Silent("it does not exist"));
+        return switch (report) {
+            case PodReport.Silent(String reason) -> ": " + reason;
+            case PodReport.Empty empty -> ": its data directory is empty, and " + empty.waiting();
+            case PodReport.Member(var view) when view.leader().isEmpty() -> ": it knows no leader"
+                    + (view.members().size() > wanted
+                            ? ", and its cluster has %1$s members. If that lasts, upgrade with at least %1$s members"
+                                    .formatted(view.members().size())
+                            : "");
+            case PodReport.Member ignored -> "";
+            case PodReport.EarlierRelease ignored -> "";
+        };
+    }
+
+    private Stream<Release.Pod> wantedPods() {
+        return release.pods().stream().filter(pod -> pod.ordinal() < wanted);
     }
 
     private Optional<Step> restartReady() {

@@ -1,6 +1,10 @@
 /**
- * The program of the Helm chart's jobs. It restarts pods, and adds and removes members, without taking the quorum (ADR 23). It keeps no
- * state: it looks at the release, takes one step, and looks again. So it may be killed at any moment.
+ * The programs of the Helm chart.
+ *
+ * <p>{@link io.jangada.cli.internal.chart.RolloutCommand} restarts pods, and adds and removes members, without taking the quorum (ADR 23). It
+ * keeps no state: it looks at the release, takes one step, and looks again. So it may be killed at any moment.
+ *
+ * <p>{@link io.jangada.cli.internal.chart.PodStart} holds back a member with an empty volume until it may found or join a cluster (ADR 41).
  */
 @NullMarked
 package io.jangada.cli.internal.chart;

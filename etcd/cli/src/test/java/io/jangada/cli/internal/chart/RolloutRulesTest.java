@@ -131,9 +131,10 @@ class RolloutRulesTest {
         for (String word : text.split(" +", 0)) {
             if (!word.equals("-")) {
                 pods.add(new Release.Pod(claims.size(), "",
-                        Release.Health.valueOf(word.replace("*", "")), word.endsWith("*")));
+                        Release.Health.valueOf(word.replace("*", "")), word.endsWith("*"),
+                        new PodReport.EarlierRelease()));
             }
-            claims.add(new Release.Claim(claims.size(), "", false, false));
+            claims.add(new Release.Claim(claims.size(), "", true, false, false));
         }
         return new Release(claims.size(), pods, claims, true, false);
     }
@@ -142,7 +143,8 @@ class RolloutRulesTest {
     private static Release retired(Release release, boolean isTerminating) {
         return new Release(release.replicas(), release.pods(),
                 release.claims().stream()
-                        .map(claim -> new Release.Claim(claim.ordinal(), "", true, isTerminating))
+                        .map(claim -> new Release.Claim(claim.ordinal(), "", true, true,
+                                isTerminating))
                         .toList(),
                 true, false);
     }

@@ -1,0 +1,152 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.cli.internal.chart;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.network.HostPort;
+import io.jangada.server.StartException;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.FlagValues;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.lifecycle.StartRehearsal;
+import io.jangada.server.internal.lifecycle.directory.DataDirectory;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds back a member with an empty volume until it may found or join a cluster (ADR 41). The process stays alive meanwhile, since the kubelet
+ * delays each restart by up to five minutes. For the starting thread.
+ */
+public final class PodStart {
+    /** The chart sets this variable to the directory with the pod's service account files. */
+    public static final String VARIABLE = "JANGADA_SERVICE_ACCOUNT";
+
+    /** The mount point of the pod's volume. */
+    static final String VOLUME_VARIABLE = "JANGADA_VOLUME";
+
+    private static final int SEARCH_DEPTH_MAX = 4;
+    private static final Logger LOGGER = LoggerFactory.getLogger(PodStart.class);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final PodFlags flags;
+    private final Map<String, String> environment;
+    private final FoundingRules rules;
+
+    /** {@code environment} must have {@link #VARIABLE}. */
+    public PodStart(FlagValues values, Map<String, String> environment) throws ConfigException {
+        this.flags = new PodFlags(values);
+        this.environment = Map.copyOf(environment);
+        flags.check();
+        this.rules = new FoundingRules(flags.ordinal(), flags::clusterId);
+    }
+
+    /** The configuration for later starts within this process. It never founds a cluster, even if the data has vanished. */
+    public ServerConfig restartConfig() throws ConfigException {
+        return flags.joining();
+    }
+
+    /** Blocks until the member may start, and returns the configuration for that start. */
+    public ServerConfig awaitConfig() throws ConfigException, StartException {
+        ServerConfig config = flags.joining();
+        if (!DataDirectory.isEmpty(config.dataDir())) {
+            return config;
+        }
+        HostPort metrics = config.http().listenMetricsUrls().stream()
+                .filter(url -> !url.isTls() && !url.isSocket()).findFirst()
+                .orElseThrow(() -> new ConfigException(
+                        "--listen-metrics-urls needs an http:// URL for the pod's probes"))
+                .hostPort();
+        try (var port = new WaitingPort(flags.name(),
+                new InetSocketAddress(metrics.host(), metrics.port()))) {
+            while (true) {
+                Optional<ServerConfig> allowed = flags.isFounded()
+                        ? join(config, port)
+                        : foundOrJoin(metrics.port(), port);
+                if (allowed.isPresent()) {
+                    return allowed.get();
+                }
+                Thread.sleep(PAUSE);
+            }
+        } catch (IOException failed) {
+            throw new StartException("cannot listen at " + metrics + ": " + failed.getMessage(),
+                    failed);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new StartException("interrupted", stopped);
+        }
+    }
+
+    private Optional<ServerConfig> foundOrJoin(int metricsPort, WaitingPort port)
+            throws ConfigException {
+        Optional<File> unused = membersBelow(
+                new File(environment.getOrDefault(VOLUME_VARIABLE, ".")), SEARCH_DEPTH_MAX)
+                .findFirst();
+        int replicas;
+        try {
+            var objects = ReleaseObjects.of(flags.release(),
+                    Path.of(requireNonNull(environment.get(VARIABLE))), environment);
+            replicas = objects.replicas();
+            rules.see(replicas, unused.isEmpty() ? objects.claims() : List.of());
+        } catch (IOException failed) {
+            port.explain(
+                    "cannot ask the Kubernetes API which volumes exist: " + failed.getMessage());
+            return Optional.empty();
+        }
+        port.propose(rules.proposal());
+        IntStream.range(0, replicas).filter(other -> other != flags.ordinal())
+                .forEach(other -> rules.hear(other,
+                        PodReport.ask(flags.name(other), flags.host(other), metricsPort)));
+        return switch (rules.decide()) {
+            case FoundingRules.Found(var claims) -> {
+                LOGGER.info("no volume of this release holds data, founding cluster={} members={}",
+                        rules.proposal(), claims.size());
+                yield Optional.of(flags.founding(claims));
+            }
+            case FoundingRules.Join ignored -> join(flags.joining(replicas), port);
+            case FoundingRules.Wait(String reason) -> {
+                port.explain(unused
+                        .map(directory -> directory
+                                + " holds a member's data, but is not the --data-dir")
+                        .orElse(reason));
+                yield Optional.empty();
+            }
+        };
+    }
+
+    /* An earlier installation may have had another --data-dir. */
+    private static Stream<File> membersBelow(File directory, int depth) {
+        if (new File(directory, "member/identity").exists()) {
+            return Stream.of(directory);
+        }
+        return depth == 0
+                ? Stream.empty()
+                : Stream.ofNullable(directory.listFiles(File::isDirectory)).flatMap(Stream::of)
+                        .flatMap(child -> membersBelow(child, depth - 1));
+    }
+
+    private static Optional<ServerConfig> join(ServerConfig config, WaitingPort port) {
+        if (config.initialCluster().size() == 1) {
+            port.explain(
+                    "the only member has lost its data: uninstall, and restore a backup or install again");
+            return Optional.empty();
+        }
+        try {
+            new StartRehearsal(config).checkJoining();
+            return Optional.of(config);
+        } catch (StartException refused) {
+            port.explain("the release has a cluster, and no running member lists this pod yet ("
+                    + refused.getMessage() + ")");
+            return Optional.empty();
+        }
+    }
+}
