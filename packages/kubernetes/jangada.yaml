@@ -17,6 +17,13 @@ spec:
       app.kubernetes.io/instance: "jangada"
 
 ---
+# Source: jangada/templates/member-account.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: jangada-member
+  namespace: "default"
+---
 # Source: jangada/templates/rollout-account.yaml
 apiVersion: v1
 kind: ServiceAccount
@@ -28,7 +35,7 @@ metadata:
 ---
 # Source: jangada/templates/members.yaml
 # Only a member with an empty volume uses these variables. Once the cluster exists, the rollout job adds
-# ETCD_INITIAL_CLUSTER_STATE: existing. Empty members then join the cluster, and never found another one.
+# ETCD_INITIAL_CLUSTER_STATE: existing. Empty members then found no other cluster, even if all volumes are lost.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -40,6 +47,22 @@ metadata:
 data:
   ETCD_INITIAL_CLUSTER: "jangada-0=http://jangada-0.jangada-members.default.svc.cluster.local:2380,jangada-1=http://jangada-1.jangada-members.default.svc.cluster.local:2380,jangada-2=http://jangada-2.jangada-members.default.svc.cluster.local:2380"
 
+---
+# Source: jangada/templates/member-account.yaml
+# Before the members found a cluster, they look for volumes that may hold data.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: jangada-member
+  namespace: "default"
+rules:
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    resourceNames: ["jangada"]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [list]
 ---
 # Source: jangada/templates/rollout-account.yaml
 # The jobs can change only the objects of this release.
@@ -75,6 +98,22 @@ rules:
     resources: [persistentvolumeclaims]
     resourceNames: ["data-jangada-1","data-jangada-2","data-jangada-3","data-jangada-4","data-jangada-5","data-jangada-6"]
     verbs: [get, update, delete]
+---
+# Source: jangada/templates/member-account.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: jangada-member
+  namespace: "default"
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: jangada-member
+subjects:
+  - kind: ServiceAccount
+    name: jangada-member
+    namespace: "default"
+
 ---
 # Source: jangada/templates/rollout-account.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -162,7 +201,7 @@ spec:
         app.kubernetes.io/name: jangada
         app.kubernetes.io/instance: "jangada"
     spec:
-      automountServiceAccountToken: false
+      serviceAccountName: jangada-member
       # Their variables, such as JANGADA_PORT, look like flags.
       enableServiceLinks: false
       securityContext:
@@ -210,8 +249,16 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            - name: JANGADA_JAVA_OPTS
+            # With these two, a member with an empty volume waits until it may found or join a cluster.
+            - name: JANGADA_SERVICE_ACCOUNT
+              value: /var/run/secrets/kubernetes.io/serviceaccount
+            - name: JANGADA_VOLUME
+              value: /var/lib/etcd
+            - name: JANGADA_SERVER_JAVA_OPTS
               value: ""
+            # For "kubectl exec ... etcdctl".
+            - name: ETCDCTL_ENDPOINTS
+              value: 127.0.0.1:2379
           ports:
             - name: client
               containerPort: 2379
@@ -329,3 +376,4 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: tmp, emptyDir: {}}
+

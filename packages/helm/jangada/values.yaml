@@ -19,7 +19,7 @@ storage:
 # installation.
 runAsUser: null
 
-# More options for the JVM. They win over those that the member chooses.
+# More options for the member's JVM. They win over those that the member chooses.
 javaOptions: ""
 # The member sizes its heap and its caches by the limit of the memory, and its threads by that of the processors.
 resources:
@@ -85,9 +85,11 @@ s3:
   # A secret with ca.crt, if a private CA has signed the store's certificate.
   caSecret: ""
 
-# Only "helm install" reads these. Without claimName or s3Url, the cluster begins without keys.
+# Only "helm install" reads these. Without fromMember, claimName or s3Url, the release continues with its old volumes, or begins without keys.
 restore:
-  # The PersistentVolumeClaim with the backup.
+  # After the loss of a majority: the ordinal of the pod whose volume has survived, such as 2 for jangada-2.
+  fromMember: null
+  # Or the PersistentVolumeClaim with a backup.
   claimName: ""
   # Or the s3://BUCKET/PREFIX of a continuous backup.
   s3Url: ""
@@ -108,7 +110,7 @@ jobResources:
   limits:
     memory: 256Mi
 
-# More flags for each member, such as --auto-compaction-retention=1h.
+# More flags for each member, such as --auto-compaction-retention=1h. The chart refuses those that are meant for one member.
 flags: []
 
 ports:

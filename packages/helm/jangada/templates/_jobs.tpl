@@ -22,9 +22,7 @@ env:
   - name: ETCDCTL_ENDPOINTS
     value: {{ join "," $endpoints }}
   {{- if .Values.tls.clientSecret }}
-  - {name: ETCDCTL_CACERT, value: /etc/jangada/client/ca.crt}
-  - {name: ETCDCTL_CERT, value: /etc/jangada/client/tls.crt}
-  - {name: ETCDCTL_KEY, value: /etc/jangada/client/tls.key}
+  {{- include "jangada.clientTls" . | nindent 2 }}
   {{- end }}
   {{- with (.Values.auth).rootSecret }}
   - name: ETCDCTL_USER
@@ -40,6 +38,12 @@ volumeMounts:
   {{- if .Values.tls.clientSecret }}
   - {name: client, mountPath: /etc/jangada/client}
   {{- end }}
+{{- end }}
+
+{{- define "jangada.clientTls" -}}
+- {name: ETCDCTL_CACERT, value: /etc/jangada/client/ca.crt}
+- {name: ETCDCTL_CERT, value: /etc/jangada/client/tls.crt}
+- {name: ETCDCTL_KEY, value: /etc/jangada/client/tls.key}
 {{- end }}
 
 {{- define "jangada.clientVolumes" -}}

@@ -30,8 +30,13 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- if and (.Values.s3 | default dict | values | compact) (not (.Values.continuousBackup).s3Url) (not (.Values.restore).s3Url) }}
 {{- fail "the values in s3 need continuousBackup.s3Url or restore.s3Url" }}
 {{- end }}
+{{- $survivor := include "jangada.survivor" . }}
 {{- with .Values.restore }}
-{{- if and .at .file }}
+{{- if $survivor }}
+{{- if or .claimName .s3Url .at .file .directory }}
+{{- fail "set either restore.fromMember or the values that name a backup, not both" }}
+{{- end }}
+{{- else if and .at .file }}
 {{- fail "set either restore.at for a continuous backup, or restore.file for a snapshot, not both" }}
 {{- else if and (or .s3Url .directory) (not .at) }}
 {{- fail "restore.s3Url and restore.directory need restore.at: a time, a revision, or latest" }}
@@ -44,19 +49,43 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- end }}
 {{- end }}
 
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $container := $installed | dig "spec" "template" "spec" "containers" (list dict) | first }}
+{{- range $flag := .Values.flags }}
+{{- if regexMatch "^--?force-new-cluster($|=(1|t|T))" $flag }}
+{{- fail (printf "flags has %q, which would make each pod a cluster of its own: to continue from one volume, install with restore.fromMember" $flag) }}
+{{- end }}
+{{- /* A release that already runs with such a flag keeps it. */}}
+{{- if and (regexMatch "^--?(name|config-file|initial-cluster|initial-cluster-state|initial-advertise-peer-urls|discovery[a-z-]*)($|=)" $flag) (not (has $flag ($container.args | default list))) }}
+{{- fail (printf "flags has %q, but the chart gives each member its name and peers: remove the flag" $flag) }}
+{{- end }}
+{{- end }}
+
+{{- with $installed }}
 {{- $url := include "jangada.peerUrl" (list $ 0) | replace (printf "//%s-0." $.Release.Name) "//$(POD_NAME)." }}
-{{- if not (has (printf "--initial-advertise-peer-urls=%s" $url) (first .spec.template.spec.containers).args) }}
+{{- if not (has (printf "--initial-advertise-peer-urls=%s" $url) $container.args) }}
 {{- fail "ports.peer, clusterDomain and TLS between members cannot change: restore a backup into a new release" }}
 {{- end }}
 {{- $config := lookup "v1" "ConfigMap" $.Release.Namespace (printf "%s-members" $.Release.Name) }}
-{{- if and .spec.replicas (ne (int .spec.replicas) (int $.Values.members)) (not ($config.data).ETCD_INITIAL_CLUSTER_STATE) }}
+{{- /* The pods of earlier charts found a cluster without proof. */}}
+{{- if and (not .spec.template.spec.serviceAccountName) .spec.replicas (ne (int .spec.replicas) (int $.Values.members)) (not ($config.data).ETCD_INITIAL_CLUSTER_STATE) }}
 {{- fail (printf "members cannot change from %v to %v before a rollout job has seen the cluster: first upgrade with members=%v" .spec.replicas $.Values.members .spec.replicas) }}
 {{- end }}
 {{- end }}
 
 {{- if and .Release.IsInstall (include "jangada.isRestored" .) }}
-{{- if .Values.restore.s3Url }}
+{{- if $survivor }}
+{{- if ge (int $survivor) (int .Values.members) }}
+{{- fail (printf "restore.fromMember is %s, but must be below members, %v: lower members after the installation" $survivor .Values.members) }}
+{{- end }}
+{{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-%s" .Release.Name $survivor) }}
+{{- if not $claim }}
+{{- fail (printf "restore.fromMember is %s, but Helm finds no claim data-%s-%s; a restore needs \"helm install\" with access to the cluster" $survivor .Release.Name $survivor) }}
+{{- end }}
+{{- if lookup "v1" "Pod" .Release.Namespace (printf "%s-%s" .Release.Name $survivor) }}
+{{- fail (printf "the pod %s-%s still exists: wait until it has stopped" .Release.Name $survivor) }}
+{{- end }}
+{{- else if .Values.restore.s3Url }}
 {{- /* Argo CD would restore in each sync. It has no access, so its lookup returns nothing, not even a list without items. */}}
 {{- if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "") }}
 {{- fail "a restore needs \"helm install\" with access to the cluster" }}
@@ -64,8 +93,11 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- else if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace .Values.restore.claimName) }}
 {{- fail (printf "restore.claimName is %q, but Helm finds no such claim; a restore needs \"helm install\" with access to the cluster" .Values.restore.claimName) }}
 {{- end }}
-{{- range until (include "jangada.membersMax" . | int) }}
-{{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $.Release.Name .) }}
+{{- range without (include "jangada.membersMax" . | int | until | toStrings) $survivor }}
+{{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%s" $.Release.Name .) }}
+{{- if $survivor }}
+{{- fail (printf "restore.fromMember continues from one volume, but the claim %s exists too. If a majority of the volumes is intact, install without restore.fromMember. Otherwise delete that claim" .metadata.name) }}
+{{- end }}
 {{- fail (printf "a restore needs new volumes, but the claim %s exists: delete it, or give the release another name" .metadata.name) }}
 {{- end }}
 {{- end }}

@@ -1,5 +1,5 @@
 # Only a member with an empty volume uses these variables. Once the cluster exists, the rollout job adds
-# ETCD_INITIAL_CLUSTER_STATE: existing. Empty members then join the cluster, and never found another one.
+# ETCD_INITIAL_CLUSTER_STATE: existing. Empty members then found no other cluster, even if all volumes are lost.
 apiVersion: v1
 kind: ConfigMap
 metadata:

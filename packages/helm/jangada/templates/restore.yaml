@@ -1,12 +1,15 @@
 {{- if and .Release.IsInstall (include "jangada.isRestored" .) }}
 {{- $restore := .Values.restore }}
 {{- $s3 := and $restore.s3Url .Values.s3 | default dict }}
-{{- $url := include "jangada.peerUrl" (list . 0) }}
+{{- $survivor := include "jangada.survivor" . }}
+{{- $pod := printf "%s-%d" .Release.Name (int $survivor) }}
+{{- $url := include "jangada.peerUrl" (list . (int $survivor)) }}
+{{- if not $survivor }}
 # The StatefulSet finds this claim by its name.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: data-{{ .Release.Name }}-0
+  name: data-{{ $pod }}
   namespace: {{ quote .Release.Namespace }}
   labels:
     {{- include "jangada.labels" . | nindent 4 }}
@@ -18,6 +21,7 @@ metadata:
 spec:
   {{- include "jangada.volume" . | nindent 2 }}
 ---
+{{- end }}
 # Restores a cluster of one member, and the rollout job adds the others. So only one node needs the volume with the backups, and all
 # members get the same moment.
 apiVersion: batch/v1
@@ -45,7 +49,11 @@ spec:
       containers:
         - name: restore
           {{- include "jangada.container" . | nindent 10 }}
-          {{- if $restore.at }}
+          {{- if $survivor }}
+          command: [bash, -c, {{ .Files.Get "scripts/continue.bash" | quote }}, continue]
+          args:
+            - /var/lib/etcd/data
+          {{- else if $restore.at }}
           command: [/usr/local/bin/jangada, backup, restore]
           args:
             - {{ $restore.s3Url | default (print "/backups/" ($restore.directory | default .Release.Name)) | quote }}
@@ -58,10 +66,12 @@ spec:
             - {{ quote .Release.Name }}
             - {{ $restore.file | default "" | quote }}
           {{- end }}
-            - --name={{ .Release.Name }}-0
+            - --name={{ $pod }}
+            {{- if not $survivor }}
             - --data-dir=/var/lib/etcd/data
+            {{- end }}
             - --initial-advertise-peer-urls={{ $url }}
-            - --initial-cluster={{ .Release.Name }}-0={{ $url }}
+            - --initial-cluster={{ $pod }}={{ $url }}
             - --initial-cluster-token={{ .Release.Namespace }}.{{ .Release.Name }}
             {{- range $restore.flags }}
             - {{ quote . }}
@@ -82,7 +92,7 @@ spec:
       volumes:
         - name: data
           persistentVolumeClaim:
-            claimName: data-{{ .Release.Name }}-0
+            claimName: data-{{ $pod }}
         {{- with $restore.claimName }}
         - name: backups
           persistentVolumeClaim:

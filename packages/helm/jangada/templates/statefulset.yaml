@@ -25,7 +25,7 @@ spec:
       labels:
         {{- include "jangada.labels" . | nindent 8 }}
     spec:
-      automountServiceAccountToken: false
+      serviceAccountName: {{ .Release.Name }}-member
       {{- include "jangada.pod" . | nindent 6 }}
       affinity:
         podAntiAffinity:
@@ -39,7 +39,12 @@ spec:
       containers:
         - name: jangada
           {{- include "jangada.container" . | nindent 10 }}
+          {{- if .Values.javaOptions }}
+          # Images up to 0.5.0 know only JANGADA_JAVA_OPTS. As a variable of the container, it would reach "kubectl exec" too.
+          command: [/usr/bin/env, "JANGADA_JAVA_OPTS=$(JANGADA_SERVER_JAVA_OPTS)", "JANGADA_SERVER_JAVA_OPTS=", /usr/local/bin/etcd]
+          {{- else }}
           command: [/usr/local/bin/etcd]
+          {{- end }}
           args:
             - --name=$(POD_NAME)
             - --data-dir=/var/lib/etcd/data
@@ -74,8 +79,19 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            - name: JANGADA_JAVA_OPTS
+            # With these two, a member with an empty volume waits until it may found or join a cluster.
+            - name: JANGADA_SERVICE_ACCOUNT
+              value: /var/run/secrets/kubernetes.io/serviceaccount
+            - name: JANGADA_VOLUME
+              value: /var/lib/etcd
+            - name: JANGADA_SERVER_JAVA_OPTS
               value: {{ quote .Values.javaOptions }}
+            # For "kubectl exec ... etcdctl".
+            - name: ETCDCTL_ENDPOINTS
+              value: {{ empty .Values.tls.clientSecret | ternary "127.0.0.1" (print "https://" $host) }}:{{ .Values.ports.client }}
+            {{- if .Values.tls.clientSecret }}
+            {{- include "jangada.clientTls" . | nindent 12 }}
+            {{- end }}
           ports:
             - name: client
               containerPort: {{ .Values.ports.client }}

@@ -37,7 +37,7 @@ class ChartIT {
         String manifests = Files.readString(Path.of("kubernetes/jangada.yaml"));
         assertThat(manifests).contains("image: \"jangada:" + Built.VERSION + "\"\n");
         assertThat(Chart.objects(manifests)).as("without the last object, the shrink job")
-                .hasSize(9)
+                .hasSize(12)
                 .isEqualTo(Chart
                         .objects(Chart.yaml().replaceFirst("(?s)---\\n[^\\n]*shrink.yaml.*", "")));
     }
@@ -136,6 +136,15 @@ class ChartIT {
             continuousBackup: {s3Url: "s3://b", claimName: b} | not both
             continuousBackup: {flags: [--keep=1d]}            | needs continuousBackup.claimName
             s3: {credentialsSecret: keys}                     | need continuousBackup.s3Url
+            flags: [--force-new-cluster]                      | restore.fromMember
+            flags: [-force-new-cluster=TRUE]                  | restore.fromMember
+            flags: [--name, m1]                               | remove the flag
+            flags: [--initial-cluster-state=new]              | remove the flag
+            flags: [--config-file=/etc/etcd.yaml]             | remove the flag
+            flags: [--discovery-srv=example.test]             | remove the flag
+            restore: {fromMember: 0}                          | no claim data-release-name-0
+            restore: {fromMember: 3}                          | must be below members, 3
+            restore: {fromMember: 1, claimName: b}            | not both
             restore: {at: 10m}                                | restore.at needs
             restore: {at: 0, claimName: b}                    | minimum
             restore: {at: 10m, file: x.db, claimName: b}      | not both
