@@ -16,8 +16,6 @@ import java.util.UUID;
 
 /** The real API server and controller manager of Kubernetes, on loopback. The API server stores its data in a member. Thread-safe. */
 final class ControlPlane implements AutoCloseable {
-    private static final String CONTROLLERS = "statefulset,deployment,replicaset,disruption,job,cronjob,garbagecollector,pvc-protection,serviceaccount";
-
     private final Path folder;
     private final int port = FreePorts.reserve(1).getFirst();
     private final int proxyPort = FreePorts.reserve(1).getFirst();
@@ -28,11 +26,6 @@ final class ControlPlane implements AutoCloseable {
     ControlPlane(Path folder) throws IOException {
         this.folder = folder;
         this.authority = new TestAuthority(folder, "kubernetes");
-    }
-
-    void start() throws IOException, InterruptedException {
-        startWithoutControllers();
-        startControllers(CONTROLLERS);
     }
 
     /** Commas separate the {@code names}. Close the result to stop the controllers early. */
@@ -82,14 +75,6 @@ final class ControlPlane implements AutoCloseable {
     /** The client URL of the member. */
     String store() {
         return store;
-    }
-
-    int port() {
-        return port;
-    }
-
-    TestAuthority authority() {
-        return authority;
     }
 
     /** The flag that leads {@code helm} and {@code kubectl} here. */

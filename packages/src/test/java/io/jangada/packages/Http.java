@@ -10,10 +10,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /** Calls in JSON, to Kubernetes and to members. Thread-safe. */
-final class Http {
+public final class Http {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient CLIENT = HttpClient.newBuilder()
@@ -22,29 +21,42 @@ final class Http {
     private Http() {}
 
     /** Throws unless the call succeeds. */
-    static JsonNode call(String method, String url, Map<String, ?> body)
+    public static JsonNode call(String method, String url, Map<String, ?> body)
             throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT)
+        return JSON.readTree(send(CLIENT, request(method, url, body)));
+    }
+
+    /** Calls through a client with its own TLS settings. Throws unless the call succeeds. */
+    public static JsonNode call(HttpClient client, HttpRequest.Builder request)
+            throws IOException, InterruptedException {
+        return JSON.readTree(send(client, request));
+    }
+
+    /** Returns the text at {@code url}. Throws unless the call succeeds. */
+    public static String text(String url) throws IOException, InterruptedException {
+        return send(CLIENT, request("GET", url, Map.of()));
+    }
+
+    /** A request to which the caller may add headers. */
+    public static HttpRequest.Builder request(String method, String url, Map<String, ?> body)
+            throws IOException {
+        return HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT)
                 .header("Content-Type",
                         method.equals("PATCH")
                                 ? "application/merge-patch+json"
                                 : "application/json")
                 .method(method,
                         HttpRequest.BodyPublishers
-                                .ofString(body.isEmpty() ? "" : JSON.writeValueAsString(body)))
-                .build();
-        HttpResponse<String> answer = CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
-        if (answer.statusCode() / 100 != 2) {
-            throw new IOException(request + ": " + answer.body());
-        }
-        return JSON.readTree(answer.body());
+                                .ofString(body.isEmpty() ? "" : JSON.writeValueAsString(body)));
     }
 
-    /** Whether {@code url} answers with 200 in time. */
-    static CompletableFuture<Boolean> probe(String url, Duration timeout) {
-        return CLIENT
-                .sendAsync(HttpRequest.newBuilder(URI.create(url)).timeout(timeout).build(),
-                        HttpResponse.BodyHandlers.discarding())
-                .thenApply(answer -> answer.statusCode() == 200).exceptionally(ignored -> false);
+    private static String send(HttpClient client, HttpRequest.Builder request)
+            throws IOException, InterruptedException {
+        HttpResponse<String> answer = client.send(request.build(),
+                HttpResponse.BodyHandlers.ofString());
+        if (answer.statusCode() / 100 != 2) {
+            throw new IOException(answer.request() + ": " + answer.body());
+        }
+        return answer.body();
     }
 }

@@ -2,9 +2,7 @@
 package io.jangada.packages;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.jangada.harness.LoggedProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * A namespace of a {@link ControlPlane}, for one test.
  *
- * @param folder has its volumes and the logs of its pods
+ * @param folder the working directory of its commands
  */
 record Namespace(ControlPlane plane, String name, Path folder) {
 
@@ -25,10 +23,6 @@ record Namespace(ControlPlane plane, String name, Path folder) {
                 Map.of("name", name, "labels",
                         Map.of("pod-security.kubernetes.io/enforce", "restricted"))));
         return new Namespace(plane, name, folder);
-    }
-
-    JsonNode get(String path) throws IOException, InterruptedException {
-        return call("GET", path, Map.of());
     }
 
     /** {@code path} begins with a resource of the core API, as in {@code pods/jangada-0}. */
@@ -47,12 +41,6 @@ record Namespace(ControlPlane plane, String name, Path folder) {
         return Programs.run(exitCode, words(command).toArray(String[]::new));
     }
 
-    /** Starts such a command, and does not wait. */
-    LoggedProcess start(String command) throws IOException {
-        log(command);
-        return new LoggedProcess(folder.resolve("started.log")).start(words(command), List.of());
-    }
-
     private List<String> words(String command) {
         return Stream.of(Stream.of("env", "-C", folder.toString(), "HOME=" + folder),
                 Stream.of(command.split(" +", 0)),
@@ -60,28 +48,7 @@ record Namespace(ControlPlane plane, String name, Path folder) {
                 .toList();
     }
 
-    /** The folder that stands for the volume of {@code claim}. A new claim of the same name has another one. */
-    Path volume(String claim) throws IOException, InterruptedException {
-        JsonNode stored = get("persistentvolumeclaims/" + claim);
-        return Files.createDirectories(
-                folder.resolve(claim + "-" + stored.at("/metadata/uid").asText()));
-    }
-
-    /** The file that stands for the cluster's DNS. */
-    Path hosts() {
-        return folder.resolve("hosts");
-    }
-
-    String domain() {
-        return name + ".svc.cluster.local";
-    }
-
-    /** For a JVM that looks up the names of this namespace. */
-    String javaOptions() {
-        return "-XX:TieredStopAtLevel=1 -Dsun.net.inetaddr.ttl=0 -Djdk.net.hosts.file=" + hosts();
-    }
-
-    void log(String event) {
+    private void log(String event) {
         System.out.println(Instant.now() + " " + name + ": " + event);
     }
 }

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.packages;
+package io.jangada.packages.procedures;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -35,10 +35,15 @@ final class Repeated implements AutoCloseable {
         }
     }
 
+    /** Starts no further run. Does not wait. */
+    void stop() {
+        closed.countDown();
+    }
+
     /** Waits for the end of the current run, and throws if the task has failed. */
     @Override
     public void close() {
-        closed.countDown();
+        stop();
         try {
             runs.get();
         } catch (ExecutionException | InterruptedException failed) {

@@ -1,0 +1,144 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.packages.procedures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.harness.LoggedProcess;
+import io.jangada.network.tls.PeerTls;
+import io.jangada.network.tls.TestAuthority;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.regex.Pattern;
+
+/** Backs a release up, and restores it. The procedures with a claim continue with the release that the one above leaves. */
+record Backups(Release release, Terminal terminal, Cluster cluster) {
+
+    private static final String SECURED = "--set tls.clientSecret=tls,tls.peerSecret=tls,auth.rootSecret=root";
+    private static final String CONTINUOUS = ",continuousBackup.claimName=backups";
+    private static final String RESTORE = SECURED + ",restore.claimName=backups";
+    private static final String IN_BACKUP_POD = "kubectl exec deployment/jangada-continuous-backup -- ";
+    private static final String CLAIM = """
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: backups}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+            """;
+    private static final String S3_URL = "http://" + Nodes.TEST_ADDRESS + ":8333";
+    private static final String S3_SERVER = """
+            mkdir s3
+            AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret exec weed server -dir=s3 -ip=%s -master.telemetry=false \
+            -master.peers=none -volume.max=30 -volume.minFreeSpace=0 -filer.localSocket=filer.sock -s3 -s3.localSocket=s3.sock
+            """
+            .formatted(Nodes.TEST_ADDRESS);
+
+    Backups(Release release) {
+        this(release, release.terminal(), release.cluster());
+    }
+
+    void installWithTlsAndUsers(TestAuthority authority) throws Exception {
+        String domain = terminal.namespace() + ".svc.cluster.local";
+        PeerTls tls = authority.mutual("members", "*.jangada-members." + domain,
+                "jangada." + domain);
+        terminal.run(
+                "kubectl create secret generic tls '--from-file=tls.crt=%s,tls.key=%s,ca.crt=%s'"
+                        .formatted(tls.certificateFile(), tls.keyFile(), authority.file()));
+        terminal.run(
+                "kubectl create secret generic root --from-literal=username=root --from-literal=password="
+                        + Client.PASSWORD);
+        Files.writeString(terminal.file("claim.yaml"), CLAIM);
+        terminal.run("kubectl create -f claim.yaml");
+        release.install(SECURED + CONTINUOUS);
+        awaitFirstSnapshot();
+        release.verify("install with TLS and a continuous backup", 3, "a");
+
+        terminal.run("kubectl exec jangada-0 -- etcdctl user add root:" + Client.PASSWORD);
+        terminal.run("kubectl exec jangada-0 -- etcdctl auth enable");
+        release.verify("run etcdctl with TLS and without flags, to enable authentication", 3, "a");
+
+        release.upgrade("--set members=1");
+        release.verify("remove members with TLS and users", 1, "a");
+    }
+
+    void scheduleSnapshots() throws Exception {
+        String oldest = "jangada_20200101T000000Z.db";
+        String foreign = "jangada-2_20200101T000000Z.db";
+        terminal.run(IN_BACKUP_POD
+                + "touch /backups/{%s,%s,jangada_20200102T000000Z.db}".formatted(oldest, foreign));
+        release.upgrade("--set 'backup.schedule=* * * * *,backup.claimName=backups,backup.keep=2'");
+        // The controller makes up for a missed run at once, so the test need not wait for the full minute.
+        terminal.run(
+                "kubectl patch cronjob jangada-backup --subresource=status -p 'status: {lastScheduleTime: \"%s\"}'"
+                        .formatted(Instant.now().minusSeconds(60)));
+        terminal.awaitLog("app.kubernetes.io/name=jangada-backup", oldest);
+        assertThat(terminal.run(IN_BACKUP_POD + "ls /backups")).contains(foreign)
+                .doesNotContain(oldest);
+        awaitBackup("/backups/jangada");
+        release.verify("save scheduled snapshots, and delete the oldest", 1, "a");
+    }
+
+    /** The snapshot has at least {@code revision}. */
+    void restoreTheNewestSnapshot(long revision) throws Exception {
+        deleteRelease(revision);
+        assertThat(terminal.run(1, Release.INSTALL + RESTORE + ",restore.file=missing.db"))
+                .contains("failed pre-install");
+        assertThat(cluster.pods()).isEmpty();
+
+        deleteRelease(revision);
+        release.install(RESTORE + CONTINUOUS
+                + ",'restore.flags={--bump-revision=1000000,--mark-compacted}'" + Release.WAIT);
+        release.verify("restore the newest snapshot to three members, after a failed restore", 3,
+                "a");
+        assertThat(cluster.checkedRevision()).isGreaterThan(1_000_000);
+        awaitFirstSnapshot();
+        assertThat(terminal.run(IN_BACKUP_POD + "ls /backups/jangada/chain-000002"))
+                .contains(".manifest.gz");
+    }
+
+    void restoreAnEarlierChain(long revision) throws Exception {
+        deleteRelease(revision);
+        release.install(RESTORE + ",members=1,restore.directory=jangada,restore.at=" + revision
+                + ",'restore.flags={--chain=1,--bump-revision=1000,--mark-compacted}'");
+        release.verify("restore a revision of a continuous backup's earlier chain", 1, "a");
+        assertThat(cluster.revisionAfter(revision)).isEqualTo(revision + 1001);
+    }
+
+    void backUpAndRestoreWithS3() throws Exception {
+        try (LoggedProcess server = terminal.start(S3_SERVER)) {
+            server.says("Start Seaweed S3 API Server");
+            terminal.run(
+                    "curl -fsS --noproxy '*' --retry 5 --retry-all-errors --aws-sigv4 aws:amz:us-east-1:s3 -u key:secret -X PUT "
+                            + S3_URL + "/backups");
+            terminal.run("kubectl create secret generic s3"
+                    + " --from-literal=AWS_{ACCESS_KEY_ID=key,SECRET_ACCESS_KEY=secret,EC2_METADATA_DISABLED=true}");
+            String values = "--set members=1,s3.region=us-east-1,s3.credentialsSecret=s3,s3.endpoint="
+                    + S3_URL;
+            release.install(values + ",continuousBackup.s3Url=s3://backups/orders");
+            awaitFirstSnapshot();
+            release.verify("back up to S3", 1, "a");
+            awaitBackup("s3://backups/orders");
+
+            deleteRelease(cluster.checkedRevision());
+            release.install(values + ",restore.s3Url=s3://backups/orders,restore.at=latest");
+            release.verify("restore from S3", 1, "a");
+        }
+    }
+
+    private void awaitFirstSnapshot() throws Exception {
+        terminal.awaitLog("app.kubernetes.io/name=jangada-continuous-backup", "saved a snapshot");
+    }
+
+    /** Waits until the continuous backup has all checked writes. */
+    private void awaitBackup(String destination) throws Exception {
+        terminal.await("the continuous backup", () -> Pattern.compile(" to (\\d+),")
+                .matcher(terminal.run(IN_BACKUP_POD + "jangada backup list " + destination))
+                .results()
+                .anyMatch(last -> Long.parseLong(last.group(1)) >= cluster.checkedRevision()));
+    }
+
+    private void deleteRelease(long restoredRevision) throws Exception {
+        release.uninstall();
+        terminal.run(
+                "kubectl delete pvc -l app.kubernetes.io/name=jangada,app.kubernetes.io/instance=jangada");
+        cluster.expectRestoreTo(restoredRevision);
+    }
+}

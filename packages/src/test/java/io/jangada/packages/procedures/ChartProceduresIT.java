@@ -1,0 +1,162 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.packages.procedures;
+
+import io.jangada.network.tls.TestAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the procedures of docs/server/kubernetes.md under writes. Each test chains some of them on one release. */
+@Tag("thorough")
+@Tag("packages")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@EnabledIfEnvironmentVariable(named = Nodes.IMAGE_VARIABLE, matches = ".+", disabledReason = Nodes.MISSING)
+class ChartProceduresIT {
+    private final Path folder;
+
+    ChartProceduresIT(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) {
+        this.folder = folder;
+    }
+
+    @Test
+    void dailyChangesKeepTheQuorum() throws Exception {
+        try (var release = release("daily")) {
+            var changes = new DailyChanges(release);
+            changes.installWithJmx();
+            changes.addMembersWithALateJob();
+            changes.removeMembersAfterALoss();
+            changes.restartAllPods();
+            changes.replaceAVolume();
+            changes.growVolumes();
+        }
+    }
+
+    @Test
+    void failedChangesCanBeUndone() throws Exception {
+        try (var release = release("undone")) {
+            var changes = new FailedChanges(release);
+            changes.rollBackARefusedUpgrade();
+            changes.rollBackABadFlag();
+            changes.undoAHalfFinishedRemoval();
+            changes.rollBackToOneMember();
+        }
+    }
+
+    @Test
+    void nodeOutagesKeepTheQuorum() throws Exception {
+        try (var release = release("outages"); var outages = new NodeOutages(release)) {
+            outages.installOnBothNodes();
+            outages.drain();
+            outages.changeDuringAPartition();
+        }
+    }
+
+    @Test
+    void reinstallsKeepTheCluster() throws Exception {
+        try (var release = release("reinstalls")) {
+            var reinstalls = new Reinstalls(release);
+            reinstalls.withMoreMembers();
+            reinstalls.withoutVolume0();
+            reinstalls.withOneMemberWithoutVolume0();
+            reinstalls.withTooFewMembers();
+        }
+    }
+
+    @Test
+    void syncsInTheOrderOfArgoCdKeepTheCluster() throws Exception {
+        try (var release = release("synced")) {
+            var sync = new Sync(release);
+            sync.run(new Wanted(1, "a"));
+            release.verify("Argo CD's order: install", 1, "a");
+            sync.run(new Wanted(3, "b"));
+            release.verify("Argo CD's order: add members and upgrade", 3, "b");
+            new Reinstalls(release).syncWithoutVolume0();
+            sync.run(new Wanted(1, "a"));
+            release.verify("Argo CD's order: revert to one member and the old image", 1, "a");
+        }
+    }
+
+    @Test
+    void theLastVolumeContinuesTheCluster() throws Exception {
+        try (var release = release("disaster")) {
+            release.install("--no-hooks");
+            release.cluster().awaitReady(3);
+            release.verify("install with --no-hooks", 3, "a");
+            new Reinstalls(release).fromTheLastVolume();
+            new Reinstalls(release).loseAllVolumes();
+        }
+    }
+
+    @Test
+    void theLastReleaseIsUpgradedAndRolledBack() throws Exception {
+        try (var release = release("released")) {
+            Terminal terminal = release.terminal();
+            terminal.run("git -C '%s' archive --format=tgz %s:packages/helm >released.tgz"
+                    .formatted(Path.of("..").toAbsolutePath(), Nodes.releasedCommit()));
+            terminal.run(
+                    "helm install jangada released.tgz --values values.yaml --set image.tag=released");
+            release.cluster().awaitReady(3);
+
+            release.cluster().requireReady(2);
+            release.upgrade("--set image.tag=a");
+            release.verify("upgrade from the last release's chart and image", 3, "a");
+
+            release.cluster().requireReady(2);
+            terminal.run("helm rollback jangada");
+            release.verify("roll back to the last release's chart and image", 3, "released");
+        }
+    }
+
+    @Test
+    void backupsOnAClaimAreRestoredWithTlsAndUsers() throws Exception {
+        var authority = new TestAuthority(folder, "authority");
+        try (var release = new Release("backups", folder,
+                Client.secure(authority, "jangada.backups.svc.cluster.local"))) {
+            var backups = new Backups(release);
+            backups.installWithTlsAndUsers(authority);
+            long revision = release.cluster().checkedRevision();
+            backups.scheduleSnapshots();
+            backups.restoreTheNewestSnapshot(revision);
+            backups.restoreAnEarlierChain(revision);
+        }
+    }
+
+    @Test
+    void aBackupInS3IsRestored() throws Exception {
+        try (var release = release("s3")) {
+            new Backups(release).backUpAndRestoreWithS3();
+        }
+    }
+
+    @Test
+    void theManifestsAreInstalledAndUpgradedWithoutHelm() throws Exception {
+        try (var release = release("default")) {
+            applyManifests(release, "a");
+            release.verify("install without Helm", 3, "a");
+            release.cluster().requireReady(2);
+            applyManifests(release, "b");
+            release.verify("upgrade without Helm", 3, "b");
+        }
+    }
+
+    private void applyManifests(Release release, String tag) throws IOException {
+        Files.writeString(folder.resolve("jangada.yaml"),
+                Files.readString(Path.of("kubernetes/jangada.yaml"))
+                        .replaceAll("image: .*", "image: " + Nodes.image() + ":" + tag));
+        release.terminal().run(
+                "kubectl delete job -l app.kubernetes.io/name=jangada-rollout,app.kubernetes.io/instance=jangada");
+        release.terminal().run("kubectl apply -f jangada.yaml");
+        release.awaitRollout();
+    }
+
+    private Release release(String namespace) throws IOException {
+        return new Release(namespace, folder, Client.plain());
+    }
+}

@@ -1,0 +1,56 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.packages.procedures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The acknowledged writes of a release. Throws as soon as they cannot come from one cluster that keeps them all. Thread-safe: synchronized. */
+final class History {
+    private final NavigableMap<Long, String> keysByRevision = new TreeMap<>();
+    private final Set<String> clusterIds = new HashSet<>();
+    private final Set<String> origins = new HashSet<>();
+
+    /**
+     * An acknowledged transaction that wrote a new key, and read an earlier key.
+     *
+     * @param earlierRevision the revision of the earlier key; 0 if the member did not find it
+     */
+    record Write(String pod, String clusterId, String key, long revision, long earlierRevision) {}
+
+    /** The revision and key of the newest write. Before the first write, they are 0 and a key that does not exist. */
+    synchronized Map.Entry<Long, String> newest() {
+        return keysByRevision.isEmpty() ? Map.entry(0L, "none") : keysByRevision.lastEntry();
+    }
+
+    /** Adds a write that read the key of {@code earlierRevision}, which was the {@link #newest} when the write began. */
+    synchronized void add(Write write, long earlierRevision) {
+        clusterIds.add(write.clusterId());
+        assertThat(clusterIds).as("cluster IDs after %s", write).hasSize(1);
+        assertThat(write.earlierRevision()).as("the earlier write, as %s read it", write)
+                .isEqualTo(earlierRevision);
+        assertThat(keysByRevision.put(write.revision(), write.key()))
+                .as("another key with the revision of %s", write).isNull();
+    }
+
+    synchronized void addOrigin(String origin) {
+        origins.add(origin);
+        assertThat(origins).as("origins").hasSize(1);
+    }
+
+    synchronized NavigableMap<Long, String> writes() {
+        return new TreeMap<>(keysByRevision);
+    }
+
+    /** Allows one new cluster, which must have all writes up to {@code revision}. Call this while no member runs. */
+    synchronized void expectRestoreTo(long revision) {
+        keysByRevision.tailMap(revision, false).clear();
+        assertThat(keysByRevision).as("writes to restore").isNotEmpty();
+        clusterIds.clear();
+        origins.clear();
+    }
+}

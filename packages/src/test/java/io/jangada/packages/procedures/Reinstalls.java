@@ -1,0 +1,93 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.packages.procedures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+
+/** Installs a release over the volumes of an earlier one. All procedures but the first begin with three members. */
+record Reinstalls(Release release, Terminal terminal, Cluster cluster) {
+    Reinstalls(Release release) {
+        this(release, release.terminal(), release.cluster());
+    }
+
+    void withMoreMembers() throws Exception {
+        release.install("--set members=1");
+        release.verify("install one member", 1, "a");
+        release.uninstall();
+        release.install("");
+        release.verify("reinstall with more members", 3, "a");
+    }
+
+    void withoutVolume0() throws Exception {
+        release.uninstall();
+        terminal.run("kubectl delete pvc data-jangada-0");
+        release.install("");
+        release.verify("reinstall after volume 0 was lost", 3, "a");
+    }
+
+    void withOneMemberWithoutVolume0() throws Exception {
+        release.uninstall();
+        terminal.run("kubectl delete pvc data-jangada-0");
+        release.begin(Release.INSTALL + "--set members=1");
+        terminal.awaitLog(Pod.label(0), "data-jangada-1");
+        checkThatPodsAndJobWait();
+        release.upgrade("--set members=3");
+        release.verify("reinstall one member after volume 0 was lost: it waits for three", 3, "a");
+    }
+
+    void withTooFewMembers() throws Exception {
+        release.uninstall();
+        release.begin(Release.INSTALL + "--set members=1");
+        checkThatPodsAndJobWait();
+        release.upgrade("--set members=3");
+        release.verify("reinstall too few members for the quorum: they wait for three", 3, "a");
+    }
+
+    void syncWithoutVolume0() throws Exception {
+        var sync = new Sync(release);
+        sync.delete();
+        terminal.run("kubectl delete pvc data-jangada-0");
+        sync.begin(new Wanted(1, "b"));
+        terminal.awaitLog(Pod.label(0), "data-jangada-1");
+        checkThatPodsAndJobWait();
+        sync.run(new Wanted(3, "b"));
+        release.verify("Argo CD's order: reinstall one member, then three, after volume 0 was lost",
+                3, "b");
+    }
+
+    void fromTheLastVolume() throws Exception {
+        release.uninstall();
+        terminal.run("kubectl delete pvc data-jangada-0 data-jangada-1");
+        cluster.expectRestoreTo(cluster.checkedRevision());
+        release.install("--set restore.fromMember=2");
+        release.verify("continue from the last volume", 3, "a");
+
+        cluster.requireReady(2);
+        release.upgrade("--set image.tag=b");
+        release.verify("upgrade the image", 3, "b");
+    }
+
+    void loseAllVolumes() throws Exception {
+        terminal.run("kubectl delete pvc --wait=false -l " + Pod.MEMBERS);
+        terminal.run("kubectl delete pod -l " + Pod.MEMBERS);
+        for (int ordinal = 0; ordinal < 3; ordinal++) {
+            terminal.awaitLog(Pod.label(ordinal), "waiting: ");
+        }
+        checkThatPodsWait();
+        release.report("lose all volumes: the pods found no empty cluster", 0);
+    }
+
+    private void checkThatPodsAndJobWait() throws Exception {
+        release.awaitRolloutLog("waiting: ");
+        checkThatPodsWait();
+        assertThat(terminal.run("kubectl get job jangada-rollout -o jsonpath={.status.active}"))
+                .isEqualTo("1");
+    }
+
+    private void checkThatPodsWait() throws Exception {
+        cluster.observe(Duration.ofSeconds(15));
+        assertThat(cluster.pods()).isNotEmpty()
+                .allMatch(pod -> !pod.isReady() && pod.restartCount() == 0, "waiting");
+    }
+}
