@@ -20,6 +20,11 @@ case "$command" in
     ;;
 esac
 
+# Commands in a member's container inherit its variables, but must not take its JMX port, its log files or its heap size.
+if [[ ${1:-} == server && ! $* =~ ^server\ (--?version|--?help|-h)$ ]]; then
+  JANGADA_JAVA_OPTS+=${JANGADA_SERVER_JAVA_OPTS:+ $JANGADA_SERVER_JAVA_OPTS}
+fi
+
 # shellcheck source=etcd/cli/src/main/dist/lib/jvm.bash
 . "$home/lib/jvm.bash"
 # shellcheck source=etcd/cli/src/main/dist/lib/probe.bash

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -25,7 +26,8 @@ class LauncherOptionsTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @ValueSource(strings = {"JANGADA_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS",
+    @ValueSource(strings = {"JANGADA_JAVA_OPTS", "JANGADA_SERVER_JAVA_OPTS", "JAVA_TOOL_OPTIONS",
+        "JDK_JAVA_OPTIONS",
         "_JAVA_OPTIONS"})
     void everyVariableWins(String variable) {
         launcher.with(variable, "-XX:+UseParallelGC -Xmx64m -Xss1m -XX:-ExitOnOutOfMemoryError");
@@ -48,6 +50,26 @@ class LauncherOptionsTest {
     void otherOptionsMakeRoom(String program, String options, String flag, String value) {
         assertThat(launcher.with("JAVA_TOOL_OPTIONS", options).flags(program))
                 .containsEntry(flag, value);
+    }
+
+    @Test
+    void serverOptionsOverrideTheCommonOnes() {
+        launcher.with("JANGADA_JAVA_OPTS", "-Xmx64m").with("JANGADA_SERVER_JAVA_OPTS", "-Xmx4g");
+
+        assertThat(launcher.options("jangada", "server", "--name=a")).contains("-XX:+UseG1GC")
+                .endsWith("-Xmx64m", "-Xmx4g");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etcdctl, member list", "etcdctl, endpoint health", "etcdutl, snapshot status",
+        "jangada, get server", "jangada, backup", "jangada, help server", "etcd, --version",
+        "etcd, --help"})
+    void serverOptionsReachNoOtherCommand(String program, String arguments) {
+        String[] words = arguments.split(" ");
+        List<String> usual = launcher.options(program, words);
+
+        assertThat(launcher.with("JANGADA_SERVER_JAVA_OPTS", "-Xms4g").options(program, words))
+                .isEqualTo(usual);
     }
 
     /** The JVM would silently ignore a class that a later JDK has renamed. */
