@@ -16,9 +16,12 @@
     <!-- Of this machine, as Debian names it. -->
     <architecture>${os.arch}</architecture>
     <package.name>jangada-${project.version}</package.name>
-    <!-- Any image with bash, glibc, libstdc++ and Java 21 or later, for both architectures. -->
+    <!-- Any image with bash, glibc, libstdc++ and Java 21 or later in JAVA_HOME, for both architectures. -->
     <image.base>eclipse-temurin:25-jre</image.base>
     <image.name>jangada:${project.version}</image.name>
+    <!-- How to create the image's AOT caches: full, quick or none. -->
+    <image.training>full</image.training>
+    <image.untrained>${project.build.directory}/training.tar</image.untrained>
     <!-- The publisher sets this. The domain "invalid" is reserved for addresses that do not exist (RFC 2606). -->
     <release.maintainer>The Jangada Authors &lt;nobody@jangada.invalid&gt;</release.maintainer>
     <maintainer>${release.maintainer}</maintainer>
@@ -77,6 +80,23 @@
                 <argument>${project.version}</argument>
                 <argument>${maintainer}</argument>
                 <argument>${project.build.outputTimestamp}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <!-- Runs between Jib's executions "untrained" and "amd64". -->
+          <execution>
+            <id>train-image</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/src/main/train-image</executable>
+              <arguments>
+                <argument>${image.untrained}</argument>
+                <argument>${image.base}</argument>
+                <argument>${image.training}</argument>
+                <argument>${project.build.directory}/aot/${architecture}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -273,6 +293,34 @@
         <!-- A tar file of Jib holds one architecture. -->
         <executions>
           <execution>
+            <id>untrained</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>buildTar</goal>
+            </goals>
+            <configuration>
+              <from>
+                <platforms>
+                  <platform>
+                    <os>linux</os>
+                    <architecture>${architecture}</architecture>
+                  </platform>
+                </platforms>
+              </from>
+              <extraDirectories>
+                <paths combine.children="append">
+                  <path>
+                    <from>${project.build.directory}/native/${architecture}</from>
+                    <into>/usr/local/lib/native</into>
+                  </path>
+                </paths>
+              </extraDirectories>
+              <outputPaths>
+                <tar>${image.untrained}</tar>
+              </outputPaths>
+            </configuration>
+          </execution>
+          <execution>
             <id>amd64</id>
             <phase>package</phase>
             <goals>
@@ -284,6 +332,10 @@
                   <path>
                     <from>${project.build.directory}/native/amd64</from>
                     <into>/usr/local/lib/native</into>
+                  </path>
+                  <path>
+                    <from>${project.build.directory}/aot/amd64</from>
+                    <into>/usr/local/lib</into>
                   </path>
                 </paths>
               </extraDirectories>
@@ -312,6 +364,10 @@
                   <path>
                     <from>${project.build.directory}/native/arm64</from>
                     <into>/usr/local/lib/native</into>
+                  </path>
+                  <path>
+                    <from>${project.build.directory}/aot/arm64</from>
+                    <into>/usr/local/lib</into>
                   </path>
                 </paths>
               </extraDirectories>
@@ -376,6 +432,7 @@
       <id>thorough</id>
       <properties>
         <image.base>scratch</image.base>
+        <image.training>quick</image.training>
       </properties>
     </profile>
   </profiles>
