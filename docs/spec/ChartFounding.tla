@@ -9,14 +9,16 @@ The guards. Without any one of them TLC finds volumes with two histories:
   all      Every pod must answer. Silence proves nothing.
   surplus  No volume may be without a pod.
   same     Every pod must name the same cluster. That its volume is empty is not enough.
-  uid      The cluster is named after its claims, so an answer says nothing about an earlier or later claim.
+  uid      The cluster is named after its claims, so an answer says nothing about an earlier or later claim. MovingData.tla shows this.
   unused   A member agrees only until its log has an entry of a leader.
 
 What the model leaves out:
   - The mark that the rollout job sets. It only forbids founding.
   - A member that joins votes only once it has the log (Founding.tla). So joining and copying the log are one step.
+    A real member can stay between the two, without entries and without a vote.
   - An election and its first entry are one step. Founders without entries ask nobody, although real ones ask their peers.
-  - A volume is emptied under its old claim only while the release is uninstalled. Otherwise the mark guards it.
+  - It assumes that nobody empties a volume under its old claim while pods run. If a majority is emptied like that during a
+    reinstallation, the behavior of MovingData.tla is possible with all guards.
 *)
 EXTENDS Naturals, FiniteSets
 

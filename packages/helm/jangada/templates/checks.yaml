@@ -55,6 +55,9 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- if regexMatch "^--?force-new-cluster($|=(1|t|T))" $flag }}
 {{- fail (printf "flags has %q, which would make each pod a cluster of its own: to continue from one volume, install with restore.fromMember" $flag) }}
 {{- end }}
+{{- if and $survivor $.Release.IsInstall (regexMatch "^--?(data|wal)-dir($|=)" $flag) }}
+{{- fail (printf "flags has %q, but restore.fromMember finds the data only in the chart's directory" $flag) }}
+{{- end }}
 {{- /* A release that already runs with such a flag keeps it. */}}
 {{- if and (regexMatch "^--?(name|config-file|initial-cluster|initial-cluster-state|initial-advertise-peer-urls|discovery[a-z-]*)($|=)" $flag) (not (has $flag ($container.args | default list))) }}
 {{- fail (printf "flags has %q, but the chart gives each member its name and peers: remove the flag" $flag) }}

@@ -149,9 +149,17 @@ class RecoverySpecTest {
 
     @ParameterizedTest
     @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
-    @ValueSource(strings = {"all", "surplus", "same", "uid", "unused"})
+    @ValueSource(strings = {"all", "surplus", "same", "unused"})
     void podsOfTheChartNeedEachGuard(String guard) throws Exception {
         assertThat(check("ChartFounding", without(model("ChartFounding.cfg"), guard)))
+                .contains("Invariant OneHistory is violated");
+    }
+
+    @Test
+    void dataThatMovesBetweenPodsIsMissedWithoutTheUidsOfTheClaims() throws Exception {
+        String model = model("MovingData.cfg");
+        assertThat(check("MovingData", model)).contains(HOLDS);
+        assertThat(check("MovingData", without(model, "uid")))
                 .contains("Invariant OneHistory is violated");
     }
 

@@ -87,7 +87,7 @@ public final class PodStart {
     }
 
     private Optional<ServerConfig> foundOrJoin(int metricsPort, WaitingPort port)
-            throws ConfigException {
+            throws ConfigException, InterruptedException {
         Optional<File> unused = membersBelow(
                 new File(environment.getOrDefault(VOLUME_VARIABLE, ".")), SEARCH_DEPTH_MAX)
                 .findFirst();
@@ -110,6 +110,10 @@ public final class PodStart {
             case FoundingRules.Found(var claims) -> {
                 LOGGER.info("no volume of this release holds data, founding cluster={} members={}",
                         rules.proposal(), claims.size());
+                if (claims.size() > 1) {
+                    // The pod is silent while its member starts. The others should hear the proposal first.
+                    Thread.sleep(PAUSE.multipliedBy(2));
+                }
                 yield Optional.of(flags.founding(claims));
             }
             case FoundingRules.Join ignored -> join(flags.joining(replicas), port);
