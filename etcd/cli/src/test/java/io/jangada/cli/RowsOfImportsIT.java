@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -68,6 +69,19 @@ class RowsOfImportsIT {
     void jointChange(Scene scene) throws Exception {
         Host host = scene.host("m1");
         append(extract(host.path(""), host.path("member/wal")), JOINT_CHANGE, 0);
+
+        scene.assertRefused(host);
+    }
+
+    /** The database becomes one of etcd 3.6 whose ConfState has another voter than the log. Its pages have no checksum. */
+    @Row("does not show who its members are")
+    void contradictoryMembers(Scene scene) throws Exception {
+        Host host = scene.host("m1");
+        extract(host.path(""), host.path("member/wal"));
+        Path database = host.path("member/snap/db");
+        Files.writeString(database, Files.readString(database, StandardCharsets.ISO_8859_1)
+                .replace("storageVersion3.7", "storageVersion3.6")
+                .replace("\"voters\":[10", "\"voters\":[11"), StandardCharsets.ISO_8859_1);
 
         scene.assertRefused(host);
     }

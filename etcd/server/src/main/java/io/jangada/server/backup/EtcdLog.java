@@ -5,6 +5,7 @@ import io.jangada.raft.model.Entry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The content of etcd's write-ahead log. Terms, votes and indexes are etcd's.
@@ -15,7 +16,7 @@ import java.util.List;
  * @param vote the candidate that this member voted for in {@code term}; 0 for none
  * @param commit the last index that is known to be committed
  * @param snapshotIndex of the latest snapshot
- * @param entries all entries after the requested index, without a gap
+ * @param entries the entries after the requested index; without a gap, unless the caller has filtered them
  */
 public record EtcdLog(long clusterId, long memberId, long term, long vote, long commit,
         long snapshotIndex, List<Entry> entries) {
@@ -31,7 +32,13 @@ public record EtcdLog(long clusterId, long memberId, long term, long vote, long 
      * @throws SnapshotRefusedException if there is no log, if it is damaged or begins too late, or if it lacks entries that are committed
      */
     public static EtcdLog read(Path directory, long applied) throws IOException {
-        return new EtcdLogReader(applied).read(directory);
+        return read(directory, applied, entry -> true);
+    }
+
+    /** Reads the log like {@link #read(Path, long)}, but keeps only the entries that {@code filter} accepts. */
+    public static EtcdLog read(Path directory, long applied, Predicate<Entry> filter)
+            throws IOException {
+        return new EtcdLogReader(applied, filter).read(directory);
     }
 
     /** Whether {@code name} is the name of a file in etcd's log. */

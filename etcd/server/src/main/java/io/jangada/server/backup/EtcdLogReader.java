@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -44,12 +45,14 @@ final class EtcdLogReader {
     private static final int SNAPSHOT = 5;
 
     private final long applied;
+    private final Predicate<Entry> filter;
     private final List<Entry> entries = new ArrayList<>();
     /** The term of the entries from each index on, also for those that are not wanted. */
     private final NavigableMap<Long, Long> terms = new TreeMap<>();
     private final long entryBytesMax;
     private final ChainedCrc crc = new ChainedCrc();
     private long entryBytes;
+    private long lastIndex;
     private long clusterId;
     private long memberId;
     private long term;
@@ -57,12 +60,14 @@ final class EtcdLogReader {
     private long commit;
     private long snapshotIndex;
 
-    EtcdLogReader(long applied) {
-        this(applied, ENTRY_BYTES_MAX);
+    EtcdLogReader(long applied, Predicate<Entry> filter) {
+        this(applied, filter, ENTRY_BYTES_MAX);
     }
 
-    EtcdLogReader(long applied, long entryBytesMax) {
+    EtcdLogReader(long applied, Predicate<Entry> filter, long entryBytesMax) {
         this.applied = applied;
+        this.filter = filter;
+        this.lastIndex = applied;
         this.entryBytesMax = entryBytesMax;
     }
 
@@ -75,10 +80,9 @@ final class EtcdLogReader {
             throw new SnapshotRefusedException(
                     "the write-ahead log in " + directory + " has no member ID");
         }
-        long last = applied + entries.size();
-        if (commit > last) {
+        if (commit > lastIndex) {
             throw new SnapshotRefusedException("etcd's write-ahead log in " + directory
-                    + " ends with index " + last + ", but index " + commit + " is committed");
+                    + " ends with index " + lastIndex + ", but index " + commit + " is committed");
         }
         return new EtcdLog(clusterId, memberId, term, vote, commit, snapshotIndex, entries);
     }
@@ -213,13 +217,14 @@ final class EtcdLogReader {
         snapshotIndex = index;
         Map.Entry<Long, Long> logged = terms.floorEntry(index);
         if (logged != null && logged.getValue() != snapshotTerm) {
-            truncate(0);
+            truncateTo(applied);
             terms.clear();
         }
     }
 
-    private void truncate(int count) {
-        while (entries.size() > count) {
+    private void truncateTo(long index) {
+        lastIndex = index;
+        while (!entries.isEmpty() && entries.getLast().index() > index) {
             entryBytes -= entries.removeLast().data().size();
         }
     }
@@ -233,24 +238,30 @@ final class EtcdLogReader {
             terms.put(index, entryTerm);
         }
         if (index <= applied) {
-            truncate(0);
+            truncateTo(applied);
             return;
         }
-        long place = index - applied - 1;
-        if (place > entries.size()) {
+        if (index > lastIndex + 1) {
             throw new SnapshotRefusedException("etcd's write-ahead log has entry " + index
-                    + " after " + (applied + entries.size()));
+                    + " after " + lastIndex);
         }
-        truncate((int) place);
-        Bytes data = Bytes.wrap(bytes(content, 4).toByteArray());
-        entryBytes += data.size();
+        truncateTo(index - 1);
+        lastIndex = index;
+        Entry entry = new Entry(entryTerm, index, type(number(content, 1)),
+                Bytes.wrap(bytes(content, 4).toByteArray()));
+        if (filter.test(entry)) {
+            keep(entry);
+        }
+    }
+
+    private void keep(Entry entry) throws SnapshotRefusedException {
+        entryBytes += entry.data().size();
         if (entryBytes > entryBytesMax) {
             throw new SnapshotRefusedException("etcd's write-ahead log has more than "
                     + entryBytesMax + " bytes of entries that its database lacks, a quarter of the"
                     + " heap: start this member with a larger heap");
         }
-        entries.add(new Entry(entryTerm, index,
-                type(number(content, 1)), data));
+        entries.add(entry);
     }
 
     private static EntryType type(long number) {

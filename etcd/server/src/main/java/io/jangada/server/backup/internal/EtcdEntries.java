@@ -36,12 +36,12 @@ public final class EtcdEntries {
      * A converter for the entries after those of a database.
      *
      * @param config has the flags with which etcd ran
-     * @param cluster the members in etcd's database
+     * @param cluster the members at the index of etcd's database
      */
     public EtcdEntries(ServerConfig config, StoredCluster cluster) {
         long ttlMillis = 3L * config.electionTicks() / 2 * config.heartbeatIntervalMillis();
         this.requests = new EtcdRequests(Math.ceilDiv(ttlMillis, 1_000));
-        this.membership = new EtcdMembership(cluster, config.maxLearners());
+        this.membership = new EtcdMembership(cluster, id -> config.maxLearners());
     }
 
     /**
@@ -53,7 +53,7 @@ public final class EtcdEntries {
     public static StoredCluster founded(List<Entry> entries) throws EntryRefusedException {
         EntryId last = new EntryId(0, 0);
         EtcdMembership founders = new EtcdMembership(new StoredCluster(List.of(), Set.of(), last),
-                Integer.MAX_VALUE);
+                id -> Integer.MAX_VALUE);
         for (Entry entry : entries) {
             if (entry.term() == 1 && entry.type() == EntryType.CONF_CHANGE) {
                 var ignored = founders.apply(data(entry));
@@ -90,7 +90,7 @@ public final class EtcdEntries {
         }
     }
 
-    private static ByteString data(Entry entry) {
+    static ByteString data(Entry entry) {
         return ByteString.copyFrom(entry.data().asByteBuffer());
     }
 

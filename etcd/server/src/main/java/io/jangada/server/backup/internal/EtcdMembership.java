@@ -2,6 +2,7 @@
 package io.jangada.server.backup.internal;
 
 import com.google.protobuf.ByteString;
+import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.api.membership.Member;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.server.backup.StoredCluster;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongToIntFunction;
 
 /**
  * The members of an etcd cluster, as the changes in its log make them. etcd checks a change only when it applies the entry, and then skips
@@ -25,12 +27,13 @@ final class EtcdMembership {
 
     private final Map<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
     private final Set<Long> removed;
-    private final int learnersMax;
+    private final LongToIntFunction learnersMax;
 
     /** A change that takes effect, and the member that it names. Only a new member has a name: other entries may have changed it since. */
     record Change(ConfChangeType type, Member member) {}
 
-    EtcdMembership(StoredCluster cluster, int learnersMax) {
+    /** Begins with {@code cluster}. For the ID of a new learner, {@code learnersMax} gives the limit that etcd has checked. */
+    EtcdMembership(StoredCluster cluster, LongToIntFunction learnersMax) {
         cluster.members().forEach(member -> members.put(member.getID(), member));
         this.removed = new HashSet<>(cluster.removed());
         this.learnersMax = learnersMax;
@@ -39,6 +42,17 @@ final class EtcdMembership {
     /** The members after the changes so far, by ascending unsigned ID. */
     List<Member> members() {
         return List.copyOf(members.values());
+    }
+
+    /** The IDs that can never return. */
+    Set<Long> removed() {
+        return Set.copyOf(removed);
+    }
+
+    /** Sets the name and the client URLs of a member, unless it was removed. */
+    void publish(ClusterMemberAttrSetRequest request) {
+        members.computeIfPresent(request.getMemberID(), (id, member) -> member.toBuilder()
+                .setMemberAttributes(request.getMemberAttributes()).build());
     }
 
     /** Applies a raftpb.ConfChange; empty if etcd skips it. */
@@ -70,7 +84,8 @@ final class EtcdMembership {
 
     private Optional<Member> add(Member member) {
         boolean isLearnerTooMany = isLearner(member) && members.values().stream()
-                .filter(EtcdMembership::isLearner).count() >= learnersMax;
+                .filter(EtcdMembership::isLearner)
+                .count() >= learnersMax.applyAsInt(member.getID());
         return members.containsKey(member.getID()) || sharesUrl(member) || isLearnerTooMany
                 ? Optional.empty()
                 : put(member);

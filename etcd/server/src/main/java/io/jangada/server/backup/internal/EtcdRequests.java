@@ -59,8 +59,7 @@ final class EtcdRequests {
     Optional<InternalRaftRequest> convert(ByteString data) throws EntryRefusedException {
         Fields fields = Fields.parse(data);
         if (fields.all().hasField(V2)) {
-            return ofVersion2(
-                    fields.all().hasField(V2_PATH) ? fields : Fields.parse(fields.bytes(V2)));
+            return ofVersion2(fields);
         }
         if (!writes(fields)) {
             return Optional.empty();
@@ -85,10 +84,23 @@ final class EtcdRequests {
         return Optional.of(request.build());
     }
 
+    /** The name and the client URLs that a member publishes with {@code data}; empty for any other request. */
+    static Optional<ClusterMemberAttrSetRequest> publication(ByteString data)
+            throws EntryRefusedException {
+        Fields fields = Fields.parse(data);
+        if (fields.all().hasField(V2)) {
+            return ofVersion2(fields).map(InternalRaftRequest::getClusterMemberAttrSet);
+        }
+        return fields.all().hasField(InternalRaftRequest.CLUSTER_MEMBER_ATTR_SET_FIELD_NUMBER)
+                ? Optional.of(parse(data).getClusterMemberAttrSet())
+                : Optional.empty();
+    }
+
     /* etcd 3.5 publishes a member's name and client URLs in this way. Other requests of version 2 set the cluster's version, or change
      * the store of version 2, which is not imported (etcd 3.5: applierV2store.Put). */
-    private static Optional<InternalRaftRequest> ofVersion2(Fields request)
+    private static Optional<InternalRaftRequest> ofVersion2(Fields fields)
             throws EntryRefusedException {
+        Fields request = fields.all().hasField(V2_PATH) ? fields : Fields.parse(fields.bytes(V2));
         Matcher path = V2_ATTRIBUTES.matcher(request.bytes(V2_PATH).toStringUtf8());
         if (!request.bytes(V2).toStringUtf8().equals("PUT") || !path.matches()) {
             return Optional.empty();

@@ -18,8 +18,12 @@ record Fields(UnknownFieldSet all) {
     }
 
     long number(int field) {
-        List<Long> found = all.getField(field).getVarintList();
+        List<Long> found = numbers(field);
         return found.isEmpty() ? 0 : found.getLast();
+    }
+
+    List<Long> numbers(int field) {
+        return all.getField(field).getVarintList();
     }
 
     ByteString bytes(int field) {

@@ -16,11 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
  * Writes a data directory in the format of etcd 3.7, so that tests need no etcd. The database has the given members and keys; the log has
- * the given entries, all committed.
+ * the given entries, all committed unless the test says otherwise. {@link #version} chooses an older format.
  */
 public final class EtcdDirectory {
     static final long SELF = 1;
@@ -28,6 +30,7 @@ public final class EtcdDirectory {
     private static final int METADATA = 1;
     private static final int ENTRY = 2;
     private static final int STATE = 3;
+    private static final int SNAPSHOT = 5;
 
     private final Path dataDir;
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
@@ -38,6 +41,10 @@ public final class EtcdDirectory {
     private long term;
     private int keys;
     private long lease;
+    private long commitMax = Long.MAX_VALUE;
+    private List<Long> removed = List.of();
+    private final Map<String, ByteBuffer> meta = new TreeMap<>(
+            Map.of("storageVersion", text("3.7.0")));
 
     /**
      * The directory of member {@code self}.
@@ -78,6 +85,57 @@ public final class EtcdDirectory {
         keys = count;
         lease = id;
         return this;
+    }
+
+    /** Gives the database the format of a release such as "3.5". */
+    EtcdDirectory version(String minor) {
+        meta.compute("storageVersion",
+                (key, old) -> minor.equals("3.5") ? null : text(minor + ".0"));
+        return this;
+    }
+
+    /** Puts a copy of Raft's ConfState into the database. */
+    EtcdDirectory confState(List<Long> voters, List<Long> learners) {
+        meta.put("confState", text("{\"voters\":" + voters + ",\"learners\":" + learners + "}"));
+        return this;
+    }
+
+    /** Marks {@code id} as removed in the database. */
+    EtcdDirectory removed(long id) {
+        removed = List.of(id);
+        return this;
+    }
+
+    /** Gives the next entry the index {@code next}. */
+    EtcdDirectory logFrom(long next) {
+        index = next - 1;
+        return this;
+    }
+
+    EtcdDirectory commitTo(long last) {
+        commitMax = last;
+        return this;
+    }
+
+    /** Writes a Raft snapshot with the v2 store {@code json}. The log continues after it. */
+    EtcdDirectory snapshot(long at, List<Long> voters, List<Long> learners, String json)
+            throws IOException {
+        UnknownFieldSet.Builder confState = UnknownFieldSet.newBuilder();
+        voters.forEach(id -> confState.mergeField(1,
+                UnknownFieldSet.Field.newBuilder().addVarint(id).build()));
+        learners.forEach(id -> confState.mergeField(2,
+                UnknownFieldSet.Field.newBuilder().addVarint(id).build()));
+        ByteString snapshot = message(json, message(confState.build().toByteString(), at, TERM));
+        CRC32C checksum = new CRC32C();
+        checksum.update(snapshot.toByteArray());
+        Files.write(snapshotFile(at), message(checksum.getValue(), snapshot).toByteArray());
+        record(SNAPSHOT, message(at, TERM));
+        return logFrom(at + 1);
+    }
+
+    Path snapshotFile(long at) throws IOException {
+        return Files.createDirectories(dataDir.resolve("member/snap"))
+                .resolve("%016x-%016x.snap".formatted(TERM, at));
     }
 
     public EtcdDirectory request(InternalRaftRequest.Builder request) {
@@ -126,7 +184,7 @@ public final class EtcdDirectory {
 
     /** Writes the files, and returns the data directory. */
     public Path write() throws IOException {
-        record(STATE, message(TERM, SELF, index));
+        record(STATE, message(TERM, SELF, Math.min(index, commitMax)));
         Files.write(Files.createDirectories(dataDir.resolve("member/wal"))
                 .resolve("0000000000000000-0000000000000000.wal"), log.toByteArray());
         try (FileChannel file = FileChannel.open(
@@ -139,13 +197,24 @@ public final class EtcdDirectory {
                 for (int i = 0; i < members.size(); i++) {
                     database.put(text(Integer.toHexString(i + 1)), text(members.get(i)));
                 }
-                database.bucket("meta");
-                database.put(text("consistent_index"), number(applied));
-                database.put(text("term"), number(TERM));
+                database.bucket("members_removed");
+                for (long id : removed) {
+                    database.put(text(Long.toHexString(id)), text("removed"));
+                }
+                writeMeta(database);
             }
             var ignored = database.finish();
         }
         return dataDir;
+    }
+
+    private void writeMeta(BoltWriter database) throws IOException {
+        meta.put("consistent_index", number(applied));
+        meta.put("term", number(TERM));
+        database.bucket("meta");
+        for (Map.Entry<String, ByteBuffer> row : meta.entrySet()) {
+            database.put(text(row.getKey()), row.getValue());
+        }
     }
 
     private void writeKeys(BoltWriter database) throws IOException {

@@ -19,7 +19,9 @@ import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.StoredCluster;
 import io.jangada.server.backup.internal.Deletions;
 import io.jangada.server.backup.internal.EntryRefusedException;
+import io.jangada.server.backup.internal.EtcdCluster;
 import io.jangada.server.backup.internal.EtcdEntries;
+import io.jangada.server.backup.internal.UnknownMembersException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import io.jangada.server.internal.services.origin.Origin;
@@ -52,15 +54,19 @@ final class EtcdMember implements AutoCloseable {
     /** The entries for the new log. */
     private final List<Entry> entries = new ArrayList<>();
 
-    private EtcdMember(ServerConfig config, SnapshotFile database)
+    private EtcdMember(ServerConfig config, SnapshotFile database, Path file)
             throws StartException, IOException {
         Path walDir = config.walDir().toAbsolutePath();
         this.dataDir = config.dataDir().toAbsolutePath();
         this.database = database;
-        this.cluster = cluster(database.cluster(), walDir);
-        this.log = EtcdLog.read(walDir, cluster.applied().index());
+        StoredCluster stored = database.cluster();
+        boolean isUnwritten = stored.applied().index() == 0 && stored.members().isEmpty();
+        StoredCluster recorded = isUnwritten ? founded(walDir) : stored;
+        this.log = EtcdLog.read(walDir, recorded.applied().index());
+        checkDatabase(recorded.applied());
+        this.cluster = isUnwritten ? recorded : inRaft(recorded, file, walDir);
         this.converter = new EtcdEntries(config, cluster);
-        check();
+        checkOwnMember();
         for (Entry etcds : log.entries()) {
             try {
                 entries.add(converter.convert(etcds, shifted(etcds.index())));
@@ -81,7 +87,7 @@ final class EtcdMember implements AutoCloseable {
             throws StartException, IOException {
         SnapshotFile file = SnapshotFile.open(database);
         try {
-            return new EtcdMember(config, file);
+            return new EtcdMember(config, file, database);
         } catch (StartException | IOException | RuntimeException failure) {
             file.close();
             throw failure;
@@ -89,11 +95,7 @@ final class EtcdMember implements AutoCloseable {
     }
 
     /* If etcd was killed right after its first start, even the first members are only in the log. */
-    private StoredCluster cluster(StoredCluster stored, Path walDir)
-            throws StartException, IOException {
-        if (stored.applied().index() > 0 || !stored.members().isEmpty()) {
-            return stored;
-        }
+    private StoredCluster founded(Path walDir) throws StartException, IOException {
         try {
             StoredCluster founded = EtcdEntries.founded(EtcdLog.read(walDir, 0).entries());
             if (founded.members().isEmpty()) {
@@ -105,21 +107,34 @@ final class EtcdMember implements AutoCloseable {
         }
     }
 
-    private void check() throws StartException {
-        String own = Long.toHexString(log.memberId());
-        if (cluster.removed().contains(log.memberId())) {
-            throw new StartException(StartErrors.removedLine(log.memberId()));
-        }
-        if (cluster.applied().term() == 0 || cluster.members().isEmpty()) {
+    private void checkDatabase(EntryId applied) throws StartException {
+        if (applied.term() == 0) {
             throw refused("is older than 3.5: save a snapshot with it, and restore that snapshot"
                     + " (jangada snapshot restore)");
         }
-        if (cluster.members().stream().noneMatch(one -> one.getID() == log.memberId())) {
-            throw refused("has a database without its member " + own + START_ETCD);
-        }
-        if (log.snapshotIndex() > cluster.applied().index()) {
+        if (log.snapshotIndex() > applied.index()) {
             throw refused("has a snapshot of index " + log.snapshotIndex()
-                    + " that its database lacks, which is at " + cluster.applied().index()
+                    + " that its database lacks, which is at " + applied.index() + START_ETCD);
+        }
+    }
+
+    private StoredCluster inRaft(StoredCluster recorded, Path file, Path walDir)
+            throws StartException, IOException {
+        try {
+            return EtcdCluster.read(recorded, file, walDir);
+        } catch (UnknownMembersException unknown) {
+            throw refused("does not show who its members are: " + unknown.getMessage()
+                    + ". Save a snapshot with etcd, and restore it on every member"
+                    + " (jangada snapshot restore)");
+        }
+    }
+
+    private void checkOwnMember() throws StartException {
+        if (cluster.removed().contains(log.memberId())) {
+            throw new StartException(StartErrors.removedLine(log.memberId()));
+        }
+        if (cluster.members().stream().noneMatch(one -> one.getID() == log.memberId())) {
+            throw refused("has a database without its member " + Long.toHexString(log.memberId())
                     + START_ETCD);
         }
     }

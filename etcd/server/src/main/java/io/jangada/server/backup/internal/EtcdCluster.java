@@ -1,0 +1,133 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.backup.internal;
+
+import io.jangada.api.membership.Member;
+import io.jangada.server.backup.SnapshotRefusedException;
+import io.jangada.server.backup.StoredCluster;
+import io.jangada.server.internal.shared.text.Loggers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/**
+ * Finds the members that a stopped etcd had at the index of its database. It takes them from the source that this version of etcd uses:
+ *
+ * <ul>
+ * <li>etcd 3.5 takes everything from {@linkplain MemberReplay its snapshot and its log} (etcd: RaftCluster.Recover). It does not use the
+ * member records in its database, so they can be wrong for years. From 3.5.1 to 3.5.19 it never updates a record, and a restore by 3.4
+ * leaves the old cluster's records.
+ * <li>etcd 3.6 takes Raft's voters and learners from the same source, but URLs, names and removed IDs from the records.
+ * <li>etcd 3.7 takes everything from the records (etcd: buildConfStateFromV3store).
+ * </ul>
+ *
+ * <p>The database also has a copy of Raft's ConfState, which serves as a check. For one thread, which it blocks.
+ */
+public final class EtcdCluster {
+    private static final Logger LOGGER = Loggers.SERVER;
+
+    private final StoredCluster recorded;
+    private final EtcdMeta meta;
+
+    private EtcdCluster(StoredCluster recorded, EtcdMeta meta) {
+        this.recorded = recorded;
+        this.meta = meta;
+    }
+
+    /**
+     * The members and the removed IDs. Changes no file.
+     *
+     * @param recorded the records in the file {@code database}
+     * @throws UnknownMembersException if the sources disagree, and nothing shows which one is right
+     */
+    public static StoredCluster read(StoredCluster recorded, Path database, Path walDir)
+            throws IOException, UnknownMembersException {
+        EtcdMeta meta = EtcdMeta.read(database);
+        if (!meta.hasVersion("3.5") && !meta.hasVersion("3.6")) {
+            return recorded;
+        }
+        StoredCluster snapshot = EtcdSnapFiles.newest(Objects.requireNonNull(database.getParent()),
+                recorded.applied().index());
+        EtcdCluster sources = new EtcdCluster(recorded, meta);
+        try {
+            return sources.fromReplay(MemberReplay.run(snapshot, walDir, recorded));
+        } catch (SnapshotRefusedException unreadable) {
+            return sources.fromRecords("a snapshot file or the log after it is missing or damaged ("
+                    + unreadable.getMessage() + ")");
+        }
+    }
+
+    private StoredCluster fromReplay(MemberReplay replay) throws UnknownMembersException {
+        Roles roles = Roles.of(replay.cluster().members());
+        if (!replay.isSnapshotCurrent()) {
+            checkConfState(roles);
+        }
+        List<Member> members = new ArrayList<>();
+        for (Member member : replay.cluster().members()) {
+            members.add(completed(member));
+        }
+        if (!describe(members).equals(describe(recorded.members()))) {
+            if (!replay.isComplete()) {
+                throw new UnknownMembersException(
+                        "its log ends before index " + recorded.applied().index()
+                                + " with " + describe(members) + ", but its database has "
+                                + describe(recorded.members()));
+            }
+            LOGGER.info("ignored outdated member records in etcd's database members={} records={}",
+                    describe(members), describe(recorded.members()));
+        }
+        Set<Long> removed = new HashSet<>(
+                (meta.hasVersion("3.5") ? replay.cluster() : recorded).removed());
+        removed.removeIf(roles::contains);
+        return new StoredCluster(members, removed, recorded.applied());
+    }
+
+    /* Releases differ in the changes that they reject. For example, 3.5.30 cannot promote a learner after an update of its peer URLs. */
+    private void checkConfState(Roles replayed) throws UnknownMembersException {
+        Roles copy = meta.confState().orElse(replayed);
+        if (!copy.equals(replayed)) {
+            throw new UnknownMembersException(
+                    "its log gives " + replayed + ", but its database has " + copy);
+        }
+    }
+
+    private Member completed(Member replayed) throws UnknownMembersException {
+        Member record = recorded.members().stream().filter(one -> one.getID() == replayed.getID())
+                .findAny().orElse(replayed);
+        Member.Builder member = (meta.hasVersion("3.5") ? replayed : record).toBuilder();
+        member.getRaftAttributesBuilder().setIsLearner(replayed.getRaftAttributes().getIsLearner());
+        if (member.getMemberAttributes().getName().isEmpty()) { // The v2 store has no name until the member has started.
+            member.setMemberAttributes(record.getMemberAttributes());
+        }
+        if (member.getRaftAttributes().getPeerUrlsCount() == 0) {
+            throw new UnknownMembersException(
+                    "it has no peer URL for member " + Long.toHexString(member.getID()));
+        }
+        return member.build();
+    }
+
+    private StoredCluster fromRecords(String why) throws UnknownMembersException {
+        Roles roles = Roles.of(recorded.members());
+        if (!meta.confState().equals(Optional.of(roles))) {
+            throw new UnknownMembersException(
+                    why + ", and nothing confirms the " + roles + " in its database");
+        }
+        LOGGER.warn(
+                "took the members from etcd's database, because {}: check their peer URLs members={}",
+                why, describe(recorded.members()));
+        return recorded;
+    }
+
+    private static List<String> describe(List<Member> members) {
+        return members.stream()
+                .map(one -> (one.getRaftAttributes().getIsLearner() ? "learner " : "voter ")
+                        + Long.toHexString(one.getID()) + " at "
+                        + String.join(",", one.getRaftAttributes().getPeerUrlsList()))
+                .toList();
+    }
+}
