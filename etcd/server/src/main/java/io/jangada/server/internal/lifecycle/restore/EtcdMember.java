@@ -19,8 +19,8 @@ import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.StoredCluster;
 import io.jangada.server.backup.internal.Deletions;
 import io.jangada.server.backup.internal.EntryRefusedException;
-import io.jangada.server.backup.internal.EtcdCluster;
 import io.jangada.server.backup.internal.EtcdEntries;
+import io.jangada.server.backup.internal.ImportedMembers;
 import io.jangada.server.backup.internal.UnknownMembersException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
@@ -121,7 +121,7 @@ final class EtcdMember implements AutoCloseable {
     private StoredCluster inRaft(StoredCluster recorded, Path file, Path walDir)
             throws StartException, IOException {
         try {
-            return EtcdCluster.read(recorded, file, walDir);
+            return ImportedMembers.read(recorded, file, walDir);
         } catch (UnknownMembersException unknown) {
             throw refused("does not show who its members are: " + unknown.getMessage()
                     + ". Save a snapshot with etcd, and restore it on every member"

@@ -28,13 +28,13 @@ import org.slf4j.Logger;
  *
  * <p>The database also has a copy of Raft's ConfState, which serves as a check. For one thread, which it blocks.
  */
-public final class EtcdCluster {
+public final class ImportedMembers {
     private static final Logger LOGGER = Loggers.SERVER;
 
     private final StoredCluster recorded;
     private final EtcdMeta meta;
 
-    private EtcdCluster(StoredCluster recorded, EtcdMeta meta) {
+    private ImportedMembers(StoredCluster recorded, EtcdMeta meta) {
         this.recorded = recorded;
         this.meta = meta;
     }
@@ -53,7 +53,7 @@ public final class EtcdCluster {
         }
         StoredCluster snapshot = EtcdSnapFiles.newest(Objects.requireNonNull(database.getParent()),
                 recorded.applied().index());
-        EtcdCluster sources = new EtcdCluster(recorded, meta);
+        ImportedMembers sources = new ImportedMembers(recorded, meta);
         try {
             return sources.fromReplay(MemberReplay.run(snapshot, walDir, recorded));
         } catch (SnapshotRefusedException unreadable) {

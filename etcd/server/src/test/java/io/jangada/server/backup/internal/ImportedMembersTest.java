@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads the members from directories of etcd 3.5 and 3.6 whose member records are wrong. A member's port is its ID, until it moves. */
-class EtcdClusterTest {
+class ImportedMembersTest {
     private static final List<Long> NONE = List.of();
     private static final String PROMOTE = "{\"isPromote\":true}";
 
@@ -256,7 +256,7 @@ class EtcdClusterTest {
     private static StoredCluster read(EtcdDirectory etcd) throws Exception {
         Path member = etcd.write().resolve("member");
         try (SnapshotFile database = SnapshotFile.open(member.resolve("snap/db"))) {
-            return EtcdCluster.read(database.cluster(), member.resolve("snap/db"),
+            return ImportedMembers.read(database.cluster(), member.resolve("snap/db"),
                     member.resolve("wal"));
         }
     }
