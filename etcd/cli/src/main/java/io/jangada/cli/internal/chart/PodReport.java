@@ -14,6 +14,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 
 /** What a pod says about its volume when its metrics port is asked for {@link MemberView#PATH}. */
 sealed interface PodReport {
@@ -65,11 +66,20 @@ sealed interface PodReport {
 
     private static PodReport parse(String name, String json) {
         var body = new Fields(JsonParser.parseString(json));
+        boolean isMember = hasValues(body, "name", "cluster", "origin", "leader", "lastTerm")
+                && body.at("members").json().isJsonArray();
+        if (!isMember && !hasValues(body, "name", "proposal", "waiting")) {
+            return new Silent("its answer has an unknown format");
+        }
         if (!body.text("name").equals(name)) {
             return new Silent("another pod answers at its address");
         }
-        return body.has("members")
+        return isMember
                 ? new Member(new Gson().fromJson(body.json(), MemberView.class))
                 : new Empty(name, body.text("proposal"), body.text("waiting"));
+    }
+
+    private static boolean hasValues(Fields body, String... names) {
+        return Stream.of(names).allMatch(name -> body.at(name).json().isJsonPrimitive());
     }
 }

@@ -3,7 +3,6 @@ package io.jangada.cli.internal.chart;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.network.HostPort;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.FlagValues;
@@ -13,6 +12,7 @@ import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,17 +61,16 @@ public final class PodStart {
         if (!DataDirectory.isEmpty(config.dataDir())) {
             return config;
         }
-        HostPort metrics = config.http().listenMetricsUrls().stream()
-                .filter(url -> !url.isTls() && !url.isSocket()).findFirst()
-                .orElseThrow(() -> new ConfigException(
-                        "--listen-metrics-urls needs an http:// URL for the pod's probes"))
-                .hostPort();
+        URI metrics = config.http().listenMetricsUrls().stream()
+                .filter(url -> !url.isTls() && !url.isSocket()).map(url -> URI.create(url.text()))
+                .findFirst().orElseThrow(() -> new ConfigException(
+                        "--listen-metrics-urls needs an http:// URL for the pod's probes"));
         try (var port = new WaitingPort(flags.name(),
-                new InetSocketAddress(metrics.host(), metrics.port()))) {
+                new InetSocketAddress(metrics.getHost(), metrics.getPort()))) {
             while (true) {
                 Optional<ServerConfig> allowed = flags.isFounded()
                         ? join(config, port)
-                        : foundOrJoin(metrics.port(), port);
+                        : foundOrJoin(metrics.getPort(), port);
                 if (allowed.isPresent()) {
                     return allowed.get();
                 }
