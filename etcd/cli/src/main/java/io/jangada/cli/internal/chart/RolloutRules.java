@@ -98,7 +98,8 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
 
     /* A new member votes only once it has the log (ADR 6), so it costs no quorum. */
     private Optional<Step> addMissing(Map<Integer, Long> ids) {
-        return release.claims().stream().filter(claim -> !claim.isRetired())
+        return release.claims().stream()
+                .filter(claim -> !claim.isRetired() && !claim.isTerminating())
                 .map(Release.Claim::ordinal)
                 .filter(ordinal -> ordinal < wanted && !ids.containsKey(ordinal))
                 .min(Comparator.naturalOrder()).map(Step.AddMember::new);
@@ -107,7 +108,7 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
     /* Members that are down go first: the others may be needed for the quorum that removes them. */
     private Optional<Step> removeSurplus(Map<Integer, Long> ids) {
         return ids.keySet().stream().filter(ordinal -> ordinal >= wanted)
-                .min(Comparator.comparing(release::isAvailable)
+                .min(Comparator.comparing(this::isReliable)
                         .thenComparing(Comparator.reverseOrder()))
                 .map(ordinal -> awaitWanted().or(() -> retire(ordinal))
                         .orElse(new Step.RemoveMember(ordinal, requireNonNull(ids.get(ordinal)))));
@@ -119,13 +120,25 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
     }
 
     private Optional<Step> awaitWanted() {
-        return IntStream.range(0, wanted).filter(ordinal -> !release.isAvailable(ordinal)).boxed()
+        return IntStream.range(0, wanted).filter(ordinal -> !isReliable(ordinal)).boxed()
                 .findFirst()
                 .map(ordinal -> "pod " + ordinal + " is not available" + explain(ordinal))
                 .or(() -> Agreement.of(wantedPods()).dissent()).map(Step.Wait::new);
     }
 
+    /* A member whose claim is being deleted still serves, but loses its data with its pod. A smaller cluster must not depend on it. */
+    private boolean isReliable(int ordinal) {
+        return release.isAvailable(ordinal) && !isLosingVolume(ordinal);
+    }
+
+    private boolean isLosingVolume(int ordinal) {
+        return release.claim(ordinal).filter(Release.Claim::isTerminating).isPresent();
+    }
+
     private String explain(int ordinal) {
+        if (isLosingVolume(ordinal)) {
+            return ": its claim is being deleted. If a majority keeps their volumes, delete the pod too";
+        }
         PodReport report = release.pod(ordinal).map(Release.Pod::report)
                 .orElse(new PodReport.Silent("it does not exist"));
         return switch (report) {

@@ -3,6 +3,7 @@ package io.jangada.cli.internal.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.internal.services.health.MemberView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In the tables, a release is the health of its pods, in order. A star marks an outdated pod, and a dash a pod that does not exist. */
+/**
+ * In the tables, a release is the health of its pods, in order. A star marks an outdated pod, and a dash a pod that does not exist.
+ * An exclamation mark means that its claim is being deleted. A report may follow a colon, as in {@link #report}.
+ */
 class RolloutRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -120,6 +124,55 @@ class RolloutRulesTest {
                 .isEqualTo(step);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            AVAILABLE:Ap01 AVAILABLE:Bp13 AVAILABLE:Bp13   | different clusters: pod-0 has A (p), pod-1 has B (p)
+            AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:Aq03   | pod-2 has A (q). Choose one cluster
+            AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE*:Ap23  | different leaders
+            AVAILABLE:Ap_3 AVAILABLE:Ap_3 AVAILABLE:Ap_3   | pod-0 knows no leader
+            AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:Ap04   | different members
+            AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:silent | pod 2 is not available: timed out
+            AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:empty  | its data directory is empty, and it waits
+            STUCK:Ap_3                                     | its cluster has 3 members
+            AVAILABLE*!                                    | its claim is being deleted
+            """)
+    void theJobSaysWhyItWaits(String pods, String reason) {
+        Release release = release(pods);
+        assertThat(new RolloutRules(release, release.replicas(), members(release.replicas()))
+                .rollOut())
+                .isInstanceOfSatisfying(Step.Wait.class,
+                        wait -> assertThat(wait.reason()).contains(reason));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:Ap03 | 3 | done
+            # Two members have neither a pod nor a claim.
+            AVAILABLE:Ap05 AVAILABLE:Ap05 AVAILABLE:Ap05 | 5 | remove 4
+            AVAILABLE:Ap01 UNREADY:empty  UNREADY:empty  | 1 | add 1
+            AVAILABLE:Ap01 UNREADY!:empty UNREADY:empty  | 1 | add 2
+            AVAILABLE:Ap01 AVAILABLE:Bp13 AVAILABLE:Bp13 | 1 | wait
+            AVAILABLE:Ap01 UNREADY*:empty UNREADY:empty  | 1 | delete 1
+            AVAILABLE:Ap01 STUCK*:empty   UNREADY:empty  | 1 | delete 1
+            """)
+    void theRolloutFollowsThePodsReports(String pods, int memberCount, String step) {
+        assertThat(text(new RolloutRules(release(pods), 3, members(memberCount)).rollOut()))
+                .isEqualTo(step);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            UNREADY:empty  UNREADY:empty  UNREADY:empty  | done
+            UNREADY:empty  UNREADY:empty  UNREADY:silent | wait
+            UNREADY:empty  UNREADY:empty  -              | wait
+            AVAILABLE:Ap01 AVAILABLE:Bp13 AVAILABLE:Bp13 | wait
+            AVAILABLE!     AVAILABLE      AVAILABLE      | wait
+            AVAILABLE      AVAILABLE!     AVAILABLE      | retire 1
+            """)
+    void shrinkingToOneMemberKeepsTheData(String pods, String step) {
+        assertThat(text(new RolloutRules(release(pods), 1, members(3)).shrink())).isEqualTo(step);
+    }
+
     private static String rollOut(Release release) {
         return text(new RolloutRules(release, release.replicas(), members(release.replicas()))
                 .rollOut());
@@ -131,12 +184,27 @@ class RolloutRulesTest {
         for (String word : text.split(" +", 0)) {
             if (!word.equals("-")) {
                 pods.add(new Release.Pod(claims.size(), "",
-                        Release.Health.valueOf(word.replace("*", "")), word.endsWith("*"),
-                        new PodReport.EarlierRelease()));
+                        Release.Health.valueOf(word.replaceAll("[*!:].*", "")), word.contains("*"),
+                        report("pod-" + claims.size(), word.replaceFirst("[^:]*:?", ""))));
             }
-            claims.add(new Release.Claim(claims.size(), "", true, false, false));
+            claims.add(new Release.Claim(claims.size(), "", true, false, word.contains("!")));
         }
         return new Release(claims.size(), pods, claims, true, false);
+    }
+
+    /** {@code Ap03} is a member of cluster A with origin p, leader 0 and three members. An underscore stands for no leader. */
+    private static PodReport report(String name, String code) {
+        return switch (code) {
+            case "" -> new PodReport.EarlierRelease();
+            case "silent" -> new PodReport.Silent("timed out");
+            case "empty" -> new PodReport.Empty(name, "", "it waits");
+            default -> new PodReport.Member(
+                    new MemberView(name, name, code.substring(0, 1), code.substring(1, 2),
+                            code.substring(2, 3).replace("_", ""),
+                            IntStream.range(0, Integer.parseInt(code.substring(3)))
+                                    .mapToObj(Integer::toString).toList(),
+                            2, 9));
+        };
     }
 
     /** With the mark on all claims. */
