@@ -19,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packages")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KubernetesIT {
+    /** The last release whose chart has no rollout job. */
+    private static final String WITHOUT_ROLLOUT_JOB = "33288d1efd4a060134ee1a4f771954b81d1079c1";
+
     private ControlPlane plane;
 
     @BeforeAll
@@ -55,6 +58,36 @@ class KubernetesIT {
         namespace.run(restore);
         createClaim(namespace, "data-jangada-2");
         assertThat(namespace.run(1, restore)).contains("the claim data-jangada-2 exists");
+    }
+
+    @Test
+    void helmContinuesOnlyFromTheLastVolumeOfAStoppedPod(@TempDir Path folder) throws Exception {
+        var namespace = withChart("survivor", folder);
+        String install = "helm install jangada chart.tgz --dry-run=server --set restore.fromMember=2";
+
+        assertThat(namespace.run(1, install)).contains("no claim data-jangada-2");
+        createClaim(namespace, "data-jangada-2");
+        namespace.run(install);
+        createClaim(namespace, "data-jangada-0");
+        assertThat(namespace.run(1, install)).contains("the claim data-jangada-0 exists too");
+        namespace.run("kubectl label namespace survivor pod-security.kubernetes.io/enforce-");
+        namespace.run("kubectl create serviceaccount default");
+        namespace.run("kubectl run jangada-2 --image=none");
+        assertThat(namespace.run(1, install)).contains("the pod jangada-2 still exists");
+    }
+
+    @Test
+    void helmRefusesToScaleAChartWithoutARolloutJob(@TempDir Path folder) throws Exception {
+        var namespace = withChart("earlier", folder);
+        Programs.run("git", "-C", "..", "archive", "--format=tgz",
+                "--output=" + folder.resolve("earlier.tgz"),
+                WITHOUT_ROLLOUT_JOB + ":packages/helm");
+        namespace.run("helm install jangada earlier.tgz");
+        String upgrade = "helm upgrade jangada chart.tgz --reuse-values --no-hooks";
+
+        assertThat(namespace.run(1, upgrade + " --set members=5"))
+                .contains("first upgrade with members=3");
+        namespace.run(upgrade);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.regex.Pattern;
@@ -15,7 +16,6 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
 
     private static final String SECURED = "--set tls.clientSecret=tls,tls.peerSecret=tls,auth.rootSecret=root";
     private static final String CONTINUOUS = ",continuousBackup.claimName=backups";
-    private static final String RESTORE = SECURED + ",restore.claimName=backups";
     private static final String IN_BACKUP_POD = "kubectl exec deployment/jangada-continuous-backup -- ";
     private static final String CLAIM = """
             apiVersion: v1
@@ -43,8 +43,7 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
                 "kubectl create secret generic tls '--from-file=tls.crt=%s,tls.key=%s,ca.crt=%s'"
                         .formatted(tls.certificateFile(), tls.keyFile(), authority.file()));
         terminal.run(
-                "kubectl create secret generic root --from-literal=username=root --from-literal=password="
-                        + Client.PASSWORD);
+                Page.block("generic root").replace("PASSWORD", Client.PASSWORD));
         Files.writeString(terminal.file("claim.yaml"), CLAIM);
         terminal.run("kubectl create -f claim.yaml");
         release.install(SECURED + CONTINUOUS);
@@ -78,14 +77,13 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
 
     /** The snapshot has at least {@code revision}. */
     void restoreTheNewestSnapshot(long revision) throws Exception {
-        deleteRelease(revision);
-        assertThat(terminal.run(1, Release.INSTALL + RESTORE + ",restore.file=missing.db"))
+        assertThat(release.restore(1, restoring() + SECURED + ",restore.file=missing.db", revision))
                 .contains("failed pre-install");
         assertThat(cluster.pods()).isEmpty();
 
-        deleteRelease(revision);
-        release.install(RESTORE + CONTINUOUS
-                + ",'restore.flags={--bump-revision=1000000,--mark-compacted}'" + Release.WAIT);
+        release.restore(0, restoring() + SECURED + CONTINUOUS
+                + ",'restore.flags={--bump-revision=1000000,--mark-compacted}'" + Release.WAIT,
+                revision);
         release.verify("restore the newest snapshot to three members, after a failed restore", 3,
                 "a");
         assertThat(cluster.checkedRevision()).isGreaterThan(1_000_000);
@@ -95,9 +93,11 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
     }
 
     void restoreAnEarlierChain(long revision) throws Exception {
-        deleteRelease(revision);
-        release.install(RESTORE + ",members=1,restore.directory=jangada,restore.at=" + revision
-                + ",'restore.flags={--chain=1,--bump-revision=1000,--mark-compacted}'");
+        release.restore(0,
+                restoring() + SECURED + ",members=1,restore.directory=jangada,restore.at="
+                        + revision
+                        + ",'restore.flags={--chain=1,--bump-revision=1000,--mark-compacted}'",
+                revision);
         release.verify("restore a revision of a continuous backup's earlier chain", 1, "a");
         assertThat(cluster.revisionAfter(revision)).isEqualTo(revision + 1001);
     }
@@ -117,8 +117,9 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
             release.verify("back up to S3", 1, "a");
             awaitBackup("s3://backups/orders");
 
-            deleteRelease(cluster.checkedRevision());
-            release.install(values + ",restore.s3Url=s3://backups/orders,restore.at=latest");
+            release.restore(0, restoring() + values
+                    + ",restore.claimName=,restore.s3Url=s3://backups/orders,restore.at=latest",
+                    cluster.checkedRevision());
             release.verify("restore from S3", 1, "a");
         }
     }
@@ -135,10 +136,7 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
                 .anyMatch(last -> Long.parseLong(last.group(1)) >= cluster.checkedRevision()));
     }
 
-    private void deleteRelease(long restoredRevision) throws Exception {
-        release.uninstall();
-        terminal.run(
-                "kubectl delete pvc -l app.kubernetes.io/name=jangada,app.kubernetes.io/instance=jangada");
-        cluster.expectRestoreTo(restoredRevision);
+    private static String restoring() throws IOException {
+        return Page.block("restore.claimName=backups");
     }
 }

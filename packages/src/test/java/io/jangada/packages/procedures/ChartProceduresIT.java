@@ -150,9 +150,7 @@ class ChartProceduresIT {
         Files.writeString(folder.resolve("jangada.yaml"),
                 Files.readString(Path.of("kubernetes/jangada.yaml"))
                         .replaceAll("image: .*", "image: " + Nodes.image() + ":" + tag));
-        release.terminal().run(
-                "kubectl delete job -l app.kubernetes.io/name=jangada-rollout,app.kubernetes.io/instance=jangada");
-        release.terminal().run("kubectl apply -f jangada.yaml");
+        release.terminal().run(Page.block("kubectl apply"));
         release.awaitRollout();
     }
 

@@ -86,8 +86,11 @@ final class Cluster implements AutoCloseable {
         for (Pod pod : pods) {
             assertThat(client.members(pod)).as("the members of %s", pod).isEqualTo(names);
             observer.write(pod);
+            // A new member decides on its origin when it meets a peer. Members of 0.5.0 do not name theirs.
+            if (pods.size() > 1 && !wanted.tag().equals("released")) {
+                assertThat(observer.readOrigin(pod)).as("%s names its origin", pod).isTrue();
+            }
         }
-        assertThat(pods).allMatch(observer::knowsOrigin, "names its origin");
         terminal.await("one term", () -> haveOneLeader(pods));
         observer.requireReady(0);
         observer.check();

@@ -20,12 +20,13 @@ record DailyChanges(Release release, Terminal terminal, Cluster cluster) {
         String jmx = Stream.of("port=9010", "host=127.0.0.1", "authenticate=false", "ssl=false")
                 .map(option -> " -Dcom.sun.management.jmxremote." + option)
                 .collect(Collectors.joining());
-        release.install(
-                "--set 'javaOptions=" + LoggedProcess.JAVA_OPTIONS + jmx + "'" + Release.WAIT);
+        terminal.run(Page.block("REGISTRY").replace("REGISTRY/jangada", Nodes.image())
+                + "--values values.yaml --set 'javaOptions=" + LoggedProcess.JAVA_OPTIONS + jmx
+                + "'" + Release.WAIT);
         release.verify("install with --wait", 3, "a");
 
         terminal.run("kubectl exec jangada-0 -- bash -c ': </dev/tcp/127.0.0.1/9010'");
-        assertThat(terminal.run("kubectl exec jangada-0 -- etcdctl member list"))
+        assertThat(terminal.run(Page.block("etcdctl member list")))
                 .contains(Pod.names(3));
         assertThat(terminal
                 .run("kubectl exec jangada-0 -- etcdctl --endpoints=jangada:2379 member list"))
@@ -39,8 +40,8 @@ record DailyChanges(Release release, Terminal terminal, Cluster cluster) {
         // No node has room for this job.
         release.begin(Release.UPGRADE + "--set members=5,jobResources.requests.cpu=10000");
         cluster.observe(Duration.ofMinutes(1));
-        terminal.awaitLog(Pod.label(3), "waiting: ");
-        terminal.awaitLog(Pod.label(4), "waiting: ");
+        terminal.awaitLog(Pod.label(3), "no running member lists this pod yet");
+        terminal.awaitLog(Pod.label(4), "no running member lists this pod yet");
         List<String> all = cluster.podUids();
 
         release.upgrade("--set members=5" + Release.WAIT);
@@ -83,10 +84,7 @@ record DailyChanges(Release release, Terminal terminal, Cluster cluster) {
     void growVolumes() throws Exception {
         List<String> before = cluster.podUids();
         cluster.requireReady(3);
-        terminal.run(
-                "kubectl patch pvc data-jangada-{0,1,2} -p '{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"16Gi\"}}}}'");
-        terminal.run("kubectl delete statefulset jangada --cascade=orphan");
-        release.upgrade("--set storage.size=16Gi");
+        terminal.run(Page.block("--cascade=orphan"));
         assertThat(release.claims())
                 .extracting(claim -> claim.at("/spec/resources/requests/storage").asText())
                 .containsOnly("16Gi");

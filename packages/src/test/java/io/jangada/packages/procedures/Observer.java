@@ -65,17 +65,16 @@ final class Observer implements AutoCloseable {
         Map.Entry<Long, String> earlier = history.newest();
         history.add(client.write(pod, earlier.getValue()), earlier.getKey());
         if (!withKnownOrigin.contains(pod)) {
-            List<String> origins = Client.metric(pod, "jangada_server_origin");
-            // Members of 0.5.0 lack the metric. A member that stops may have removed it.
-            if (!origins.isEmpty() || pod.image().endsWith(":released")) {
-                origins.forEach(history::addOrigin);
-                withKnownOrigin.add(pod);
-            }
+            readOrigin(pod);
+            withKnownOrigin.add(pod);
         }
     }
 
-    boolean knowsOrigin(Pod pod) {
-        return withKnownOrigin.contains(pod);
+    /** Adds the member's origin to the history. Returns false if the member names none. */
+    boolean readOrigin(Pod pod) throws IOException, InterruptedException {
+        List<String> origins = Client.metric(pod, "jangada_server_origin");
+        origins.forEach(history::addOrigin);
+        return !origins.isEmpty();
     }
 
     /** Throws if the observer has seen a violation. */

@@ -3,6 +3,8 @@ package io.jangada.packages.procedures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.jangada.packages.Http;
 import java.time.Duration;
 
 /** Installs a release over the volumes of an earlier one. All procedures but the first begin with three members. */
@@ -30,7 +32,7 @@ record Reinstalls(Release release, Terminal terminal, Cluster cluster) {
         release.uninstall();
         terminal.run("kubectl delete pvc data-jangada-0");
         release.begin(Release.INSTALL + "--set members=1");
-        terminal.awaitLog(Pod.label(0), "data-jangada-1");
+        terminal.awaitLog(Pod.label(0), "volume 1 has no pod, and may hold data");
         checkThatPodsAndJobWait();
         release.upgrade("--set members=3");
         release.verify("reinstall one member after volume 0 was lost: it waits for three", 3, "a");
@@ -39,6 +41,7 @@ record Reinstalls(Release release, Terminal terminal, Cluster cluster) {
     void withTooFewMembers() throws Exception {
         release.uninstall();
         release.begin(Release.INSTALL + "--set members=1");
+        release.awaitRolloutLog("its cluster has 3 members");
         checkThatPodsAndJobWait();
         release.upgrade("--set members=3");
         release.verify("reinstall too few members for the quorum: they wait for three", 3, "a");
@@ -49,7 +52,7 @@ record Reinstalls(Release release, Terminal terminal, Cluster cluster) {
         sync.delete();
         terminal.run("kubectl delete pvc data-jangada-0");
         sync.begin(new Wanted(1, "b"));
-        terminal.awaitLog(Pod.label(0), "data-jangada-1");
+        terminal.awaitLog(Pod.label(0), "volume 1 has no pod, and may hold data");
         checkThatPodsAndJobWait();
         sync.run(new Wanted(3, "b"));
         release.verify("Argo CD's order: reinstall one member, then three, after volume 0 was lost",
@@ -57,15 +60,29 @@ record Reinstalls(Release release, Terminal terminal, Cluster cluster) {
     }
 
     void fromTheLastVolume() throws Exception {
-        release.uninstall();
-        terminal.run("kubectl delete pvc data-jangada-0 data-jangada-1");
-        cluster.expectRestoreTo(cluster.checkedRevision());
-        release.install("--set restore.fromMember=2");
+        terminal.run(
+                "kubectl delete pvc --wait=false data-jangada-{0,1}; kubectl delete pod jangada-{0,1}");
+        cluster.observe(Duration.ofSeconds(15));
+        assertThat(lastTerm(0)).isLessThan(2);
+        assertThat(lastTerm(2)).isGreaterThanOrEqualTo(2);
+
+        release.restore(0, Page.block("restore.fromMember=2"), cluster.checkedRevision());
+        terminal.run(Page.block("old-*"));
         release.verify("continue from the last volume", 3, "a");
 
         cluster.requireReady(2);
-        release.upgrade("--set image.tag=b");
+        terminal.run(Page.block("image.tag=VERSION").replace("VERSION", "b"));
         release.verify("upgrade the image", 3, "b");
+    }
+
+    private long lastTerm(int ordinal) throws Exception {
+        terminal.await("a response from pod " + ordinal,
+                () -> !Http.text(
+                        "http://" + cluster.pods().get(ordinal).address() + ":2381/health/member")
+                        .isEmpty());
+        String command = Page.block("/health/member").replace("NAMESPACE", terminal.namespace())
+                .replace("jangada-2", "jangada-" + ordinal);
+        return new ObjectMapper().readTree(terminal.run(command)).path("lastTerm").asLong();
     }
 
     void loseAllVolumes() throws Exception {

@@ -65,6 +65,14 @@ final class Release implements AutoCloseable {
         terminal.run("helm uninstall jangada --wait");
     }
 
+    /** Runs a script that deletes the release, and installs a new cluster with all writes up to {@code revision}. Returns Helm's output. */
+    String restore(int exitCode, String script, long revision) throws Exception {
+        int install = script.indexOf("helm install");
+        terminal.run(script.substring(0, install));
+        cluster.expectRestoreTo(revision);
+        return terminal.run(exitCode, script.substring(install));
+    }
+
     /** Stops Helm as soon as {@code command} has created the rollout job. The job continues, and Helm marks the revision as failed. */
     void begin(String command) throws Exception {
         List<String> earlier = List.of("", rolloutUid());
