@@ -55,6 +55,7 @@ class ChartProceduresIT {
             outages.installOnBothNodes();
             outages.drain();
             outages.changeDuringAPartition();
+            outages.continueWithoutANode();
         }
     }
 
@@ -86,31 +87,28 @@ class ChartProceduresIT {
     @Test
     void theLastVolumeContinuesTheCluster() throws Exception {
         try (var release = release("disaster")) {
-            release.install("--no-hooks");
-            release.cluster().awaitReady(3);
-            release.verify("install with --no-hooks", 3, "a");
-            new Reinstalls(release).fromTheLastVolume();
-            new Reinstalls(release).loseAllVolumes();
+            var reinstalls = new Reinstalls(release);
+            reinstalls.afterATooLargeInstall();
+            reinstalls.fromTheLastVolume();
+            reinstalls.loseAllVolumes();
         }
     }
 
     @Test
     void theLastReleaseIsUpgradedAndRolledBack() throws Exception {
         try (var release = release("released")) {
-            Terminal terminal = release.terminal();
-            terminal.run("git -C '%s' archive --format=tgz %s:packages/helm >released.tgz"
-                    .formatted(Path.of("..").toAbsolutePath(), Nodes.releasedCommit()));
-            terminal.run(
-                    "helm install jangada released.tgz --values values.yaml --set image.tag=released");
-            release.cluster().awaitReady(3);
+            var earlier = new EarlierRelease(release);
+            earlier.install();
+            earlier.upgradeAndRollBack();
+        }
+    }
 
-            release.cluster().requireReady(2);
-            release.upgrade("--set image.tag=a");
-            release.verify("upgrade from the last release's chart and image", 3, "a");
-
-            release.cluster().requireReady(2);
-            terminal.run("helm rollback jangada");
-            release.verify("roll back to the last release's chart and image", 3, "released");
+    @Test
+    void aSplitBrainIsReportedAndRepaired() throws Exception {
+        try (var release = release("split")) {
+            var earlier = new EarlierRelease(release);
+            earlier.install();
+            earlier.repairASplitBrain();
         }
     }
 

@@ -68,6 +68,11 @@ final class Cluster implements AutoCloseable {
         observer.requireReady(count);
     }
 
+    /** From now on, the observer writes to all pods but these. */
+    void ignore(Set<String> podNames) {
+        observer.ignore(podNames);
+    }
+
     /** Leaves the pods alone for {@code time}, so that they could crash or found a second cluster. */
     void observe(Duration time) throws Exception {
         Instant end = Instant.now().plus(time);

@@ -55,6 +55,14 @@ record NodeOutages(Release release, Terminal terminal, Cluster cluster) implemen
         release.verify("a removal fails and an upgrade waits while a node is partitioned", 3, "b");
     }
 
+    /** A partition stands in for a node that is off. */
+    void continueWithoutANode() throws Exception {
+        terminal.run("kubectl cordon node2; node-link node2 down");
+        terminal.run(Page.block("--grace-period=0"));
+        release.restore(0, Page.block("restore.fromMember=2"), cluster.checkedRevision());
+        release.verify("continue from the last volume while a node is unreachable", 3, "a");
+    }
+
     @Override
     public void close() throws IOException {
         terminal.start(REPAIR).exits(0);

@@ -28,6 +28,8 @@ final class Observer implements AutoCloseable {
     private volatile List<Pod> pods = List.of();
     /** Written by the test; read by the thread that lists the pods. */
     private volatile int readyCountMin;
+    /** Written by the test; read by the writers. */
+    private volatile Set<String> ignoredPods = Set.of();
 
     Observer(Terminal terminal, Client client, History history) {
         this.client = client;
@@ -42,6 +44,10 @@ final class Observer implements AutoCloseable {
         readyCountMin = count;
     }
 
+    void ignore(Set<String> podNames) {
+        ignoredPods = Set.copyOf(podNames);
+    }
+
     private void listPods(Terminal terminal) throws IOException, InterruptedException {
         int requiredBefore = readyCountMin;
         pods = terminal.pods(Pod.MEMBERS);
@@ -51,7 +57,8 @@ final class Observer implements AutoCloseable {
 
     private void writeIfPossible(String name) throws InterruptedException {
         for (Pod pod : pods) {
-            if (pod.name().equals(name) && !pod.address().isEmpty()) {
+            if (pod.name().equals(name) && !pod.address().isEmpty()
+                    && !ignoredPods.contains(name)) {
                 try {
                     write(pod);
                 } catch (IOException ignored) { // The outcome is unknown.

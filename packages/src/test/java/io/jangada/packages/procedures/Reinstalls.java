@@ -7,10 +7,23 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.jangada.packages.Http;
 import java.time.Duration;
 
-/** Installs a release over the volumes of an earlier one. All procedures but the first begin with three members. */
+/** Installs a release over the volumes of an earlier one. All procedures but the first two begin with three members. */
 record Reinstalls(Release release, Terminal terminal, Cluster cluster) {
     Reinstalls(Release release) {
         this(release, release.terminal(), release.cluster());
+    }
+
+    void afterATooLargeInstall() throws Exception {
+        terminal.run("kubectl create quota volumes --hard=persistentvolumeclaims=2");
+        release.begin(Release.INSTALL);
+        terminal.awaitLog(Pod.label(0), "2 of 3 pods have a volume");
+        release.uninstall();
+        terminal.run("kubectl delete pvc,quota --all");
+
+        release.install("--no-hooks");
+        cluster.awaitReady(3);
+        release.verify("give up a first install that does not fit, and install with --no-hooks", 3,
+                "a");
     }
 
     void withMoreMembers() throws Exception {
