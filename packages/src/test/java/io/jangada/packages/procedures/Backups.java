@@ -50,9 +50,9 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
         awaitFirstSnapshot();
         release.verify("install with TLS and a continuous backup", 3, "a");
 
-        terminal.run("kubectl exec jangada-0 -- etcdctl user add root:" + Client.PASSWORD);
-        terminal.run("kubectl exec jangada-0 -- etcdctl auth enable");
-        release.verify("run etcdctl with TLS and without flags, to enable authentication", 3, "a");
+        terminal.run("kubectl exec jangada-0 -- etcdctl user add root:" + Client.PASSWORD + Release.PATIENT);
+        terminal.run("kubectl exec jangada-0 -- etcdctl auth enable" + Release.PATIENT);
+        release.verify("run etcdctl without TLS flags, to enable authentication", 3, "a");
 
         release.upgrade("--set members=1");
         release.verify("remove members with TLS and users", 1, "a");

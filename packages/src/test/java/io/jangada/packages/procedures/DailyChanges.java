@@ -26,10 +26,10 @@ record DailyChanges(Release release, Terminal terminal, Cluster cluster) {
         release.verify("install with --wait", 3, "a");
 
         terminal.run("kubectl exec jangada-0 -- bash -c ': </dev/tcp/127.0.0.1/9010'");
-        assertThat(terminal.run(Page.block("etcdctl member list")))
+        assertThat(terminal.run(Page.block("etcdctl member list") + Release.PATIENT))
                 .contains(Pod.names(3));
         assertThat(terminal
-                .run("kubectl exec jangada-0 -- etcdctl --endpoints=jangada:2379 member list"))
+                .run("kubectl exec jangada-0 -- etcdctl --endpoints=jangada:2379 member list" + Release.PATIENT))
                 .contains(Pod.names(3));
         release.verify("run etcdctl beside a member with a JMX port", 3, "a");
     }

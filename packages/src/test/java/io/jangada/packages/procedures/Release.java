@@ -16,7 +16,9 @@ final class Release implements AutoCloseable {
     static final String UPGRADE = "helm upgrade jangada ./chart --timeout 15m --reuse-values ";
     /** With these flags, Helm waits for the release's objects before it starts the rollout job. That must not block new members. */
     static final String WAIT = " --wait --wait-for-jobs";
-    static final String ROLLOUT = "app.kubernetes.io/name=jangada-rollout";
+    /** The client's default timeouts are too short for a busy machine. */
+static final String PATIENT = " --dial-timeout=2m --command-timeout=2m";
+static final String ROLLOUT = "app.kubernetes.io/name=jangada-rollout";
 
     private static final String SMALL_VALUES = """
             image: {repository: "%s", tag: a}
