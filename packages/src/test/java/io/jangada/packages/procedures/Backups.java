@@ -50,7 +50,8 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
         awaitFirstSnapshot();
         release.verify("install with TLS and a continuous backup", 3, "a");
 
-        terminal.run("kubectl exec jangada-0 -- etcdctl user add root:" + Client.PASSWORD + Release.PATIENT);
+        terminal.run("kubectl exec jangada-0 -- etcdctl user add root:" + Client.PASSWORD
+                + Release.PATIENT);
         terminal.run("kubectl exec jangada-0 -- etcdctl auth enable" + Release.PATIENT);
         release.verify("run etcdctl without TLS flags, to enable authentication", 3, "a");
 

@@ -56,12 +56,12 @@ final class Client {
     }
 
     /** Writes a new key, and reads {@code earlierKey} in the same transaction. */
-    History.Write write(Pod pod, String earlierKey) throws IOException, InterruptedException {
+    WriteHistory.Write write(Pod pod, String earlierKey) throws IOException, InterruptedException {
         String key = "key/" + UUID.randomUUID();
         JsonNode response = call(pod, "kv/txn", Map.of("success", List.of(
                 Map.of("request_range", Map.of("key", bytes(earlierKey))),
                 Map.of("request_put", Map.of("key", bytes(key), "value", bytes(key))))));
-        return new History.Write(pod.name(), response.at("/header/cluster_id").asText(), key,
+        return new WriteHistory.Write(pod.name(), response.at("/header/cluster_id").asText(), key,
                 response.at("/header/revision").asLong(),
                 response.at("/responses/0/response_range/kvs/0/mod_revision").asLong());
     }

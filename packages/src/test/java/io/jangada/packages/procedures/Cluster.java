@@ -19,7 +19,7 @@ import java.util.TreeMap;
 final class Cluster implements AutoCloseable {
     private final Terminal terminal;
     private final Client client;
-    private final History history = new History();
+    private final WriteHistory history = new WriteHistory();
     private final Observer observer;
     private long checkedRevision;
 

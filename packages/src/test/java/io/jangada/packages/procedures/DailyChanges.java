@@ -29,7 +29,8 @@ record DailyChanges(Release release, Terminal terminal, Cluster cluster) {
         assertThat(terminal.run(Page.block("etcdctl member list") + Release.PATIENT))
                 .contains(Pod.names(3));
         assertThat(terminal
-                .run("kubectl exec jangada-0 -- etcdctl --endpoints=jangada:2379 member list" + Release.PATIENT))
+                .run("kubectl exec jangada-0 -- etcdctl --endpoints=jangada:2379 member list"
+                        + Release.PATIENT))
                 .contains(Pod.names(3));
         release.verify("run etcdctl beside a member with a JMX port", 3, "a");
     }

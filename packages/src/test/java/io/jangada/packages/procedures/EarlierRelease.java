@@ -52,7 +52,7 @@ record EarlierRelease(Release release, Terminal terminal, Cluster cluster) {
 
     private void checkThatAnObserverNotices() {
         assertThatThrownBy(() -> {
-            try (var observer = new Observer(terminal, Client.plain(), new History())) {
+            try (var observer = new Observer(terminal, Client.plain(), new WriteHistory())) {
                 for (Pod pod : cluster.pods()) {
                     observer.write(pod);
                 }

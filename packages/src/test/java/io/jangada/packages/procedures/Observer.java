@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Writes to each member's pod all the time, whether it is ready or not, and adds the responses to a {@link History}. Each ordinal has its
+ * Writes to each member's pod all the time, whether it is ready or not, and adds the responses to a {@link WriteHistory}. Each ordinal has its
  * own thread, so a pod that hangs cannot hide a second cluster. Thread-safe.
  */
 final class Observer implements AutoCloseable {
@@ -20,7 +20,7 @@ final class Observer implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final Client client;
-    private final History history;
+    private final WriteHistory history;
     private final List<Repeated> tasks = new ArrayList<>();
     /** A pod that restarts or gets ready is a new element, so the observer reads its origin again. */
     private final Set<Pod> withKnownOrigin = ConcurrentHashMap.newKeySet();
@@ -31,7 +31,7 @@ final class Observer implements AutoCloseable {
     /** Written by the test; read by the writers. */
     private volatile Set<String> ignoredPods = Set.of();
 
-    Observer(Terminal terminal, Client client, History history) {
+    Observer(Terminal terminal, Client client, WriteHistory history) {
         this.client = client;
         this.history = history;
         tasks.add(new Repeated(PAUSE, () -> listPods(terminal)));

@@ -17,8 +17,8 @@ final class Release implements AutoCloseable {
     /** With these flags, Helm waits for the release's objects before it starts the rollout job. That must not block new members. */
     static final String WAIT = " --wait --wait-for-jobs";
     /** The client's default timeouts are too short for a busy machine. */
-static final String PATIENT = " --dial-timeout=2m --command-timeout=2m";
-static final String ROLLOUT = "app.kubernetes.io/name=jangada-rollout";
+    static final String PATIENT = " --dial-timeout=2m --command-timeout=2m";
+    static final String ROLLOUT = "app.kubernetes.io/name=jangada-rollout";
 
     private static final String SMALL_VALUES = """
             image: {repository: "%s", tag: a}

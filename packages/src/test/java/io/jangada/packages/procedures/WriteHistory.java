@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The acknowledged writes of a release. Throws as soon as they cannot come from one cluster that keeps them all. Thread-safe: synchronized. */
-final class History {
+final class WriteHistory {
     private final NavigableMap<Long, String> keysByRevision = new TreeMap<>();
     private final Set<String> clusterIds = new HashSet<>();
     private final Set<String> origins = new HashSet<>();
