@@ -16,7 +16,7 @@ record Reinstalls(Release release, Terminal terminal, Cluster cluster) {
     void afterATooLargeInstall() throws Exception {
         terminal.run("kubectl create quota volumes --hard=persistentvolumeclaims=2");
         release.begin(Release.INSTALL);
-        terminal.awaitLog(Pod.label(0), "2 of 3 pods have a volume");
+        terminal.awaitLog(Pod.label(0), "2 of 3 pods have a claim");
         release.uninstall();
         terminal.run("kubectl delete pvc,quota --all");
 

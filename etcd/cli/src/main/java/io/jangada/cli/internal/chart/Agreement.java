@@ -26,7 +26,7 @@ record Agreement(List<MemberView> views) {
     Optional<String> splitBrain() {
         return difference("clusters", view -> view.cluster() + " (" + view.origin() + ")")
                 .map(sides -> sides
-                        + ". Choose one cluster, and replace the volumes of the other pods");
+                        + ". Choose one cluster, uninstall, delete the claims of all other pods, and install again");
     }
 
     /** Describes the difference, unless all name one leader and the same members. */

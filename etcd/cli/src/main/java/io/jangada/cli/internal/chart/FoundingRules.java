@@ -38,13 +38,14 @@ final class FoundingRules {
 
     /** Takes what Kubernetes shows, with the claims in order. The pod must publish the new {@link #proposal} before it asks the others. */
     void see(int replicas, List<Release.Claim> claims) {
-        Decision next = judge(replicas, claims.stream().filter(Release.Claim::isBound).toList());
+        Decision next = judge(replicas, claims);
         if (!next.equals(byClaims)) {
             byClaims = next;
             reports.clear();
         }
     }
 
+    /* An unbound claim counts too: it may get its data from a snapshot or a retained volume. */
     private Decision judge(int replicas, List<Release.Claim> claims) {
         for (Release.Claim claim : claims) {
             if (claim.ordinal() >= replicas) {
@@ -53,13 +54,13 @@ final class FoundingRules {
             }
             if (claim.isTerminating()) {
                 return new Wait("the claim of pod " + claim.ordinal()
-                        + " is being deleted: delete the pod too");
+                        + " is being deleted");
             }
         }
         return self < replicas && claims.size() == replicas
                 ? new Found(claims)
                 : new Wait(claims.size() + " of " + replicas
-                        + " pods have a volume, and a new cluster needs all");
+                        + " pods have a claim, and a new cluster needs all");
     }
 
     /** The ID of the cluster that this pod would found; empty if it would found none. */

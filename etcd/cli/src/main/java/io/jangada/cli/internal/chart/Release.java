@@ -64,10 +64,9 @@ record Release(int replicas, List<Pod> pods, List<Claim> claims, boolean isFound
     /**
      * The claim of a member's volume.
      *
-     * @param isBound whether it has a volume yet
      * @param isRetired whether a job has begun to remove the member that used the volume. A removed member's data never starts again
      */
-    record Claim(int ordinal, String uid, boolean isBound, boolean isRetired,
+    record Claim(int ordinal, String uid, boolean isRetired,
             boolean isTerminating) {}
 
     Optional<Pod> pod(int ordinal) {
@@ -81,12 +80,6 @@ record Release(int replicas, List<Pod> pods, List<Claim> claims, boolean isFound
     boolean isAvailable(int ordinal) {
         return pod(ordinal).filter(pod -> pod.health() == Health.AVAILABLE && !pod.isEmpty()
                 && !(pod.report() instanceof PodReport.Silent)).isPresent();
-    }
-
-    /** Whether each volume has a pod that reports it empty. */
-    boolean isEmpty() {
-        return claims.stream().filter(Claim::isBound)
-                .allMatch(claim -> pod(claim.ordinal()).filter(Pod::isEmpty).isPresent());
     }
 
     long readyCount() {

@@ -90,7 +90,7 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
 
     private static Release.Claim claim(Fields claim) {
         return new Release.Claim(ordinal(claim), claim.text("metadata", "uid"),
-                claim.has("spec", "volumeName"), claim.has("metadata", "labels", RETIRED),
+                claim.has("metadata", "labels", RETIRED),
                 claim.has("metadata", "deletionTimestamp"));
     }
 

@@ -21,8 +21,11 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
 
     /** The next step before Helm lowers the number of pods. Kubernetes then deletes only pods that are no members any more. */
     Step shrink() {
-        if (release.replicas() <= wanted || release.isEmpty()) {
+        if (release.replicas() <= wanted) {
             return new Step.Done();
+        }
+        if (release.readyCount() == 0) {
+            return new Step.Wait("no pod is ready, and members can leave only a running cluster");
         }
         // The new, smaller disruption budget would count a removed member that still looks ready.
         return awaitOneCluster().or(() -> removeSurplus(members.get())).orElseGet(
@@ -61,6 +64,9 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
         boolean hasMajority = release.readyCount() > membersMax / 2;
         boolean isClusterDown = release.pods().stream()
                 .noneMatch(one -> one.isReady() || one.health() == Release.Health.UNREADY);
+        if (isLosingVolume(pod.ordinal()) && !hasMajority) {
+            return false; // Only the pod keeps its volume from being deleted.
+        }
         return switch (pod.health()) {
             case STOPPED -> true;
             case STUCK -> pod.isEmpty() || hasMajority || isClusterDown;

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the chart's script for {@code restore.fromMember} with the built program. */
-@Tag("slow")
+@Tag("thorough")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
 class ContinueScriptIT {
     private static final Path SCRIPT = Path.of("../../packages/helm/jangada/scripts/continue.bash");

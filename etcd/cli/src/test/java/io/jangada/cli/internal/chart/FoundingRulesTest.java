@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Pod 0 decides. Each claim is a letter, and the letters form the cluster's ID. A dash is a missing claim, a question mark follows an unbound
- * one, and an exclamation mark a deleted one.
+ * Pod 0 decides. Each claim is a letter, and the letters form the cluster's ID. A dash is a missing claim, and an exclamation mark
+ * follows a deleted one.
  */
 class FoundingRulesTest {
     private final FoundingRules rules = rulesOf(0);
@@ -22,12 +22,10 @@ class FoundingRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             1 | a       | a   | Found
-            1 | a b? c? | a   | Found
             3 | a b c   | abc | pod 1 may hold data
             1 | a b c   | ''  | volume 1 has no pod
             3 | a b - d | ''  | volume 3 has no pod
-            3 | a b     | ''  | 2 of 3 pods have a volume
-            3 | a b c?  | ''  | 2 of 3 pods have a volume
+            3 | a b     | ''  | 2 of 3 pods have a claim
             3 | a b! c  | ''  | pod 1 is being deleted
             """)
     void aProposalNeedsAVolumeForEachPodAndAPodForEachVolume(int replicas, String claims,
@@ -91,7 +89,7 @@ class FoundingRulesTest {
     private static List<Release.Claim> claims(String text) {
         String[] words = text.split(" ", 0);
         return IntStream.range(0, words.length).filter(i -> !words[i].equals("-"))
-                .mapToObj(i -> new Release.Claim(i, words[i], !words[i].endsWith("?"), false,
+                .mapToObj(i -> new Release.Claim(i, words[i], false,
                         words[i].endsWith("!")))
                 .toList();
     }

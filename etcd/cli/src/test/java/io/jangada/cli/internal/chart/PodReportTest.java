@@ -21,6 +21,9 @@ class PodReportTest {
             503 | the member is starting                              | Silent
             200 | <html> a page </html>                               | Silent
             200 | ''                                                  | Silent
+            200 | {"name": {}}                                        | Silent
+            200 | {"name": "db-1"}                                    | Silent
+            200 | {"name": "db-1", "members": []}                     | Silent
             200 | []                                                  | Silent
             200 | {"name": "db-1", "members": [                       | Silent
             200 | {"name": "db-1", "members": 3}                      | Silent

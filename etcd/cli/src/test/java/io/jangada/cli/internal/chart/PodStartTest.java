@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows a release with real members. The pods' names need a hosts file, which a JVM accepts only at its start. So a child JVM runs them. */
-@Tag("slow")
+@Tag("thorough")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 class PodStartTest {
     private static final int POD_COUNT = 4;

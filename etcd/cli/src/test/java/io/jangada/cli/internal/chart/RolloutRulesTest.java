@@ -40,6 +40,7 @@ class RolloutRulesTest {
     @CsvSource(delimiter = '|', textBlock = """
             UNREADY*  AVAILABLE*  AVAILABLE* | delete 0
             STOPPED   STOPPED*    UNREADY*   | delete 1
+            STOPPED   STOPPED*!   UNREADY    | wait
             STOPPED   STUCK*      STUCK*     | delete 1
             STOPPED   UNREADY*    AVAILABLE* | wait
             STOPPED   STUCK*      AVAILABLE* | wait
@@ -162,9 +163,7 @@ class RolloutRulesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            UNREADY:empty  UNREADY:empty  UNREADY:empty  | done
-            UNREADY:empty  UNREADY:empty  UNREADY:silent | wait
-            UNREADY:empty  UNREADY:empty  -              | wait
+            UNREADY:empty  UNREADY:empty  UNREADY:empty  | wait
             AVAILABLE:Ap01 AVAILABLE:Bp13 AVAILABLE:Bp13 | wait
             AVAILABLE!     AVAILABLE      AVAILABLE      | wait
             AVAILABLE      AVAILABLE!     AVAILABLE      | retire 1
@@ -187,7 +186,7 @@ class RolloutRulesTest {
                         Release.Health.valueOf(word.replaceAll("[*!:].*", "")), word.contains("*"),
                         report("pod-" + claims.size(), word.replaceFirst("[^:]*:?", ""))));
             }
-            claims.add(new Release.Claim(claims.size(), "", true, false, word.contains("!")));
+            claims.add(new Release.Claim(claims.size(), "", false, word.contains("!")));
         }
         return new Release(claims.size(), pods, claims, true, false);
     }
@@ -211,7 +210,7 @@ class RolloutRulesTest {
     private static Release retired(Release release, boolean isTerminating) {
         return new Release(release.replicas(), release.pods(),
                 release.claims().stream()
-                        .map(claim -> new Release.Claim(claim.ordinal(), "", true, true,
+                        .map(claim -> new Release.Claim(claim.ordinal(), "", true,
                                 isTerminating))
                         .toList(),
                 true, false);

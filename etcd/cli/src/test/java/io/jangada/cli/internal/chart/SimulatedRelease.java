@@ -103,7 +103,7 @@ final class SimulatedRelease {
 
     List<Release.Claim> claims() {
         return volumes.values().stream().map(volume -> new Release.Claim(volume.ordinal, volume.uid,
-                volume.isBound, volume.isRetired, volume.isTerminating)).toList();
+                volume.isRetired, volume.isTerminating)).toList();
     }
 
     Optional<SimulatedPod> pod(int ordinal) {

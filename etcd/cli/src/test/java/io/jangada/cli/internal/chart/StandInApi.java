@@ -44,8 +44,7 @@ final class StandInApi implements AutoCloseable {
         serve("/api/v1/namespaces/shop/persistentvolumeclaims", () -> Map.of("items",
                 Stream.concat(Stream.of("data-db-2-6"),
                         IntStream.range(0, replicas).mapToObj(i -> "data-db-" + i))
-                        .map(name -> Map.of("metadata", Map.of("name", name, "uid", name), "spec",
-                                Map.of("volumeName", name)))
+                        .map(name -> Map.of("metadata", Map.of("name", name, "uid", name)))
                         .toList()));
         server.start();
     }
