@@ -3,35 +3,40 @@
 A false loss is undone: docs/internals/recovery.md says the same in words.
 
 Members start once before their volumes are mounted, or without the storage of their state machines. Then they start with all their data.
+Some then repeat the start without the volume, and find the wrong directory as they left it.
 
 The guards. Without any one of them TLC finds a recorded loss on a directory that has lost nothing:
   provisional  A peer keeps the old run while the new one waits for its first repair.
   excuse       A peer that admits its own loss is no witness of another's.
   doubt        Nor is a peer whose own run the member does not accept.
+  sender       An answer names its run. The member doubts a peer that has restarted, until it has that run's report.
   state        A missing state beside an intact log is not recorded as a loss.
 
 What the model leaves out:
   - Logs and elections. A repair is one step; Binding.tla shows that the replaced directory does not count after it.
-  - There is one group, and no directory is a copy. A report and its answer are one step, and each side has the other's newest report.
+  - There is one group, and no directory is a copy. A report and its answer are one step.
+  - Each side has the other's newest report. Only the first report of a run may be late, and only for the members in Twice.
 *)
 EXTENDS Naturals, FiniteSets
 
 CONSTANTS
     Members,
     Late,     \* those that may start without their data
+    Twice,    \* those of them that may return to the wrong directory, and stay there
     Repairs,  \* whether a leader may repair them meanwhile
     Guards
 
-ASSUME Guards \subseteq {"provisional", "excuse", "doubt", "state"}
+ASSUME Guards \subseteq {"provisional", "excuse", "doubt", "sender", "state"}
 
 VARIABLES
-    run,       \* 1 at first, 2 while something is missing, and 3 after that
+    run,       \* 1 at first, 2 while something is missing, and 3 after that; 4 on the wrong directory again
     missing,   \* "nothing", "volume" or "state"
     disk,      \* for each member, its "true" directory and the "empty" one
     answered,  \* the peers that have recorded each member's run
+    outdated,  \* the peers that have restarted since each member accepted their last report
     repaired   \* history, which no member reads
 
-vars == <<run, missing, disk, answered, repaired>>
+vars == <<run, missing, disk, answered, outdated, repaired>>
 
 None == 0
 Directory(first, peers) == [runs |-> {first}, lostRuns |-> {}, hasLoss |-> FALSE, known |-> [p \in Members |-> peers]]
@@ -50,10 +55,14 @@ Init ==
     /\ run = [m \in Members |-> 1] /\ missing = [m \in Members |-> "nothing"]
     /\ disk = [m \in Members |-> [true |-> Directory(1, 1), empty |-> Directory(2, None)]]
     /\ answered = [m \in Members |-> Members \ {m}] /\ repaired = {}
+    /\ outdated = [m \in Members |-> {}]
 
 Start(m, number, what) ==
     /\ m \in Late /\ run[m] = number - 1 /\ run' = [run EXCEPT ![m] = number]
     /\ missing' = [missing EXCEPT ![m] = what] /\ answered' = [answered EXCEPT ![m] = {}]
+    /\ outdated' = [p \in Members |-> IF p = m THEN {}
+                                      ELSE IF m \in Twice /\ Dir(p).known[m] # None /\ MayFollow(m, p) THEN outdated[p] \cup {m}
+                                      ELSE outdated[p]]
     /\ UNCHANGED repaired
 
 \* Class: none
@@ -67,18 +76,30 @@ StartWithoutState(m) ==
 \* Class: none
 StartWhole(m) == Start(m, 3, "nothing") /\ disk' = [disk EXCEPT ![m].true.runs = @ \cup {3}]
 
+\* Class: none
+StartWrongAgain(m) ==
+    /\ m \in Twice \ repaired /\ 2 \notin disk[m].true.runs
+    /\ Start(m, 4, "volume") /\ disk' = [disk EXCEPT ![m].empty.runs = @ \cup {4}]
+
+\* The first report of a run may arrive after its answers, which use the other member's connection.
+\* Class: PromiseLedger
+Hear(p, m) ==
+    /\ m \in outdated[p] /\ outdated' = [outdated EXCEPT ![p] = @ \ {m}]
+    /\ UNCHANGED <<run, missing, disk, answered, repaired>>
+
 \* Class: PromiseLedger
 Accept(p, m) ==
-    /\ MayFollow(m, p) /\ ("provisional" \in Guards => ~AdmitsLoss(m, p))
+    /\ m \notin outdated[p] /\ MayFollow(m, p) /\ ("provisional" \in Guards => ~AdmitsLoss(m, p))
     /\ disk' = [disk EXCEPT ![p][Place(p)].known[m] = run[m]]
     /\ answered' = [answered EXCEPT ![m] = @ \cup {p}]
-    /\ UNCHANGED <<run, missing, repaired>>
+    /\ UNCHANGED <<run, missing, outdated, repaired>>
 
 \* Class: Witnesses
 RecordLoss(m, p) ==
-    /\ ~MayFollow(m, p) /\ ("doubt" \in Guards => MayFollow(p, m))
+    /\ ~MayFollow(m, p)
+    /\ "doubt" \in Guards => IF p \in outdated[m] THEN "sender" \notin Guards ELSE MayFollow(p, m)
     /\ disk' = [disk EXCEPT ![m][Place(m)].hasLoss = TRUE, ![m][Place(m)].lostRuns = @ \cup {Dir(p).known[m]}]
-    /\ UNCHANGED <<run, missing, answered, repaired>>
+    /\ UNCHANGED <<run, missing, answered, outdated, repaired>>
 
 \* Class: Rejoin
 Repair(m) ==
@@ -86,11 +107,11 @@ Repair(m) ==
     /\ IsMajority({p \in Members : Votes(p) /\ (Place(p) = "true" \/ p \in repaired)})
     /\ disk' = [disk EXCEPT ![m][Place(m)].hasLoss = FALSE]
     /\ repaired' = repaired \cup {m}
-    /\ UNCHANGED <<run, missing, answered>>
+    /\ UNCHANGED <<run, missing, answered, outdated>>
 
 Next == \E m \in Members :
-    \/ StartEmpty(m) \/ StartWithoutState(m) \/ StartWhole(m) \/ Repair(m)
-    \/ \E p \in Members \ {m} : Accept(p, m) \/ RecordLoss(m, p)
+    \/ StartEmpty(m) \/ StartWithoutState(m) \/ StartWhole(m) \/ StartWrongAgain(m) \/ Repair(m)
+    \/ \E p \in Members \ {m} : Hear(p, m) \/ Accept(p, m) \/ RecordLoss(m, p)
 
 Spec == Init /\ [][Next]_vars /\ WF_vars(Next)
 

@@ -94,13 +94,13 @@ class IntroductionsTest {
 
     static Bytes reply(Run known, boolean isAlive, long group) {
         return new RecoveryAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
-                Set.of(), Map.of(), Map.of()).encode();
+                Set.of(), Map.of(), Map.of(), Run.NONE).encode();
     }
 
     /** The answer of a peer that has founded {@code group} with these voters. */
     static Bytes foundersReply(long group, Set<Long> voters) {
         return new RecoveryAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(), Set.of(),
-                Map.of(group, new Electorate(1, voters)), Map.of()).encode();
+                Map.of(group, new Electorate(1, voters)), Map.of(), Run.NONE).encode();
     }
 
     private RecoveryAnswer ask(Run self, Run follows) {
@@ -337,7 +337,7 @@ class IntroductionsTest {
 
     @Test
     void originalThatWasPausedLearnsThatItsCopyHasTakenOver() {
-        ask(FIRST, Run.NONE);
+        Run one = ask(FIRST, Run.NONE).sender();
         run(Duration.ofSeconds(4));
         assertThat(ask(COPY, FIRST).known()).isEqualTo(COPY);
         listener.messages.clear();
@@ -347,7 +347,7 @@ class IntroductionsTest {
 
         assertThat(listener.messages)
                 .contains(new RecoveryAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of(),
-                        Map.of()));
+                        Map.of(), one));
     }
 
     @Test

@@ -281,6 +281,16 @@ class RecoverySpecTest {
         assertThat(check("Witness", model)).contains("NoFalseLoss is violated");
     }
 
+    /** A member that stays on its wrong directory does not vote again. */
+    @Test
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    void earlyAnswerIsHarmlessOnlyIfItNamesItsRun() throws Exception {
+        String model = with(model("Witness.cfg"), "Twice = {a}").replace("PROPERTY AllVoteAgain",
+                "");
+        assertThat(check("Witness", model)).contains(HOLDS);
+        assertThat(check("Witness", without(model, "sender"))).contains("NoFalseLoss is violated");
+    }
+
     @Test
     void onlyAReturnRevealsTheStrayLogOfACopy() throws Exception {
         String model = with(model("StrayLogs.cfg"), "Copies = TRUE");

@@ -176,7 +176,7 @@ public final class LossCheck {
         Map<Long, EntryId> none = new HashMap<>(answer.promises());
         none.replaceAll((group, promise) -> EntryId.ZERO);
         return new RecoveryAnswer(answer.known(), answer.isAlive(), none, answer.voterIn(),
-                answer.strangerIn(), answer.electorates(), answer.bindings());
+                answer.strangerIn(), answer.electorates(), answer.bindings(), answer.sender());
     }
 
     private <T> void forEach(Map<Long, T> byGroup, BiConsumer<Recovery, T> action) {

@@ -45,8 +45,6 @@ public final class PromiseLedger {
     /** How long a run counts as alive after its last report. */
     private static final long ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
     private static final GroupReport UNKNOWN = new GroupReport(EntryId.ZERO, true, null, 0);
-    private static final RecoveryAnswer ASK_AGAIN = new RecoveryAnswer(Run.NONE, false, Map.of(),
-            Set.of(), Set.of(), Map.of(), Map.of());
 
     private record Heard(Run run, long nanos) {}
 
@@ -60,8 +58,8 @@ public final class PromiseLedger {
     private final Map<Long, PeerReports> peers = new ConcurrentHashMap<>();
     /** By peer, the run that this member last served. */
     private final Map<Long, Heard> heard = new HashMap<>();
-    /** The peers whose last handled report was acceptable. {@link #isRefused} runs ahead of the answers that wait for the node loop. */
-    private final Set<Long> accepted = new HashSet<>();
+    /** By peer, the run of its last handled report, if acceptable. {@link #isRefused} runs ahead of the answers on the node loop. */
+    private final Map<Long, Run> accepted = new HashMap<>();
     private boolean usesLogsFile;
 
     public PromiseLedger(Peers table, MemberFile file, StrayLogs strays, Groups<Recovery> groups,
@@ -185,7 +183,7 @@ public final class PromiseLedger {
             answer(peer, report, reply);
             return;
         }
-        accepted.add(peer);
+        accepted.put(peer, report.run());
         heard.put(peer, new Heard(report.run(), clock.nanos()));
         withLoss(report).forEach(group -> group.atOnce()
                 .accept(new GroupEvent.LossReported(peer, report.about(group.id()))));
@@ -200,7 +198,7 @@ public final class PromiseLedger {
         Run known = recorded(peer);
         if (known.equals(Run.NONE) && !file.saved().remembers(report.known())) {
             // The peer is about to prove a loss. StrayLogs must then see that this directory has never met it.
-            reply.accept(ASK_AGAIN);
+            reply.accept(askAgain());
             return;
         }
         // The answer may let the peer vote, so its run must be durable here first.
@@ -209,13 +207,28 @@ public final class PromiseLedger {
                 () -> answer(peer, report, reply));
     }
 
+    private RecoveryAnswer askAgain() {
+        return new RecoveryAnswer(Run.NONE, false, Map.of(), Set.of(), Set.of(), Map.of(), Map.of(),
+                file.saved().run());
+    }
+
     private Run recorded(long peer) {
         return file.saved().peers.getOrDefault(peer, Run.NONE);
     }
 
+    /**
+     * Doubts {@code peer} until its next report, unless {@code run} is the accepted one. An answer returns on this member's connection, so
+     * it may overtake the first report of a peer that has restarted on another directory. Earlier releases name no run.
+     */
+    void answeredBy(long peer, Run run) {
+        if (!run.equals(Run.NONE) && !run.equals(accepted.get(peer))) {
+            accepted.remove(peer);
+        }
+    }
+
     /** Whether {@code peer} may run on another directory than the one that this member knows. */
     boolean doubts(long peer) {
-        return hasMet(peer) && !accepted.contains(peer);
+        return hasMet(peer) && !accepted.containsKey(peer);
     }
 
     /** Whether this directory has recorded a run of {@code peer}. */
@@ -281,7 +294,7 @@ public final class PromiseLedger {
         Run known = recorded(peer);
         boolean isAlive = !known.equals(report.run()) && alive(peer).equals(Optional.of(known));
         reply.accept(new RecoveryAnswer(known, isAlive, promises, voterIn(peer, report), strangerIn,
-                electorates, bindings));
+                electorates, bindings, file.saved().run()));
     }
 
     /* A replaced log gets no entries, and the snapshot of an earlier release has no bindings. */

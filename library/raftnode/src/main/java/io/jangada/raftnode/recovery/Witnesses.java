@@ -70,6 +70,7 @@ public final class Witnesses {
 
     /** Takes the run of this member that {@code answer} names. Returns {@code SUCCESSOR} only once for each time that a peer changes sides. */
     Verdict receiveAnswer(long peer, RecoveryAnswer answer) {
+        ledger.answeredBy(peer, answer.sender());
         Run run = answer.known();
         peerNames(peer, run);
         if (answer.isAlive() && file.saved().ranElsewhere(run)) {

@@ -56,12 +56,12 @@ class VotingRightTest {
 
     private static RecoveryAnswer answer(EntryId promise) {
         return new RecoveryAnswer(Run.NONE, false, Map.of(GROUP, promise), Set.of(), Set.of(),
-                Map.of(), Map.of());
+                Map.of(), Map.of(), Run.NONE);
     }
 
     private static RecoveryAnswer answer(Electorate voters) {
         return new RecoveryAnswer(Run.NONE, false, Map.of(GROUP, EntryId.ZERO), Set.of(), Set.of(),
-                Map.of(GROUP, voters), Map.of());
+                Map.of(GROUP, voters), Map.of(), Run.NONE);
     }
 
     private static Member member(long id) {

@@ -194,11 +194,12 @@ public sealed interface PeerMessage {
      * @param strangerIn the groups that have begun without the receiver, as far as the sender knows
      * @param electorates by group, the voters, if they may have changed after the receiver's commit index, or its log has no entries
      * @param bindings by group, the receiver's binding, if its report shows that it lacks that; since version 6
+     * @param sender the sender's current run; {@link Run#NONE} before version 6
      */
     record RecoveryAnswer(Run known, boolean isAlive, Map<Long, EntryId> promises,
             Set<Long> voterIn,
             Set<Long> strangerIn, Map<Long, Electorate> electorates,
-            Map<Long, Binding> bindings) implements PeerMessage {
+            Map<Long, Binding> bindings, Run sender) implements PeerMessage {
 
         /** The room for bindings and electorates in one answer. The receiver asks again about the groups that did not fit. */
         public static final int ELECTORATES_BYTES_MAX = 24 << 10;
@@ -220,8 +221,9 @@ public sealed interface PeerMessage {
             out.set(voterIn, group -> out.int64(group).flag(true)); // No version uses the flag.
             out.set(strangerIn, out::int64);
             out.map(electorates, one -> out.int64(one.index()).set(one.voters(), out::int64));
-            if (!bindings.isEmpty()) {
+            if (!bindings.isEmpty() || !sender.equals(Run.NONE)) {
                 out.map(bindings, one -> one.write(out));
+                sender.write(out);
             }
         }
 
@@ -234,7 +236,8 @@ public sealed interface PeerMessage {
             var electorates = in.map(GroupSet.COUNT_MAX,
                     () -> new Electorate(in.int64(), in.set(VOTERS_MAX, in::int64)));
             return new RecoveryAnswer(known, isAlive, promises, voterIn, strangerIn, electorates,
-                    in.hasMore() ? in.map(GroupSet.COUNT_MAX, () -> Binding.read(in)) : Map.of());
+                    in.hasMore() ? in.map(GroupSet.COUNT_MAX, () -> Binding.read(in)) : Map.of(),
+                    in.hasMore() ? Run.read(in) : Run.NONE);
         }
     }
 

@@ -52,7 +52,7 @@ class PeerMessageTest {
             new HostPort("peer.example", 1));
     private static final RecoveryAnswer RECOVERY_ANSWER = new RecoveryAnswer(new Run(3, 9), true,
             Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
-            Map.of(1L, new Electorate(9, Set.of(1L, 4L))), Map.of());
+            Map.of(1L, new Electorate(9, Set.of(1L, 4L))), Map.of(), Run.NONE);
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     private static final Set<Integer> RETIRED_AFTER_V1 = Set.of(3, 4, 5);
     private static final Report BOUND = new Report(REPORT.run(), REPORT.follows(), REPORT.known(),
@@ -70,7 +70,7 @@ class PeerMessageTest {
             new RecoveryAnswer(new Run(3, 9), true, RECOVERY_ANSWER.promises(), Set.of(1L),
                     Set.of(2L),
                     RECOVERY_ANSWER.electorates(),
-                    Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true))),
+                    Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)), new Run(4, -2)),
             refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.HistoryWanted(-5, 7, 2, List.of(4L, 3L)),
@@ -145,6 +145,16 @@ class PeerMessageTest {
                             Duration.ofSeconds(9))));
         }
         return samples;
+    }
+
+    @Test
+    void senderOfAnAnswerFollowsTheBytesOfEarlierReleases() {
+        RecoveryAnswer old = RECOVERY_ANSWER;
+        assertEncoding(
+                new RecoveryAnswer(old.known(), old.isAlive(), old.promises(), old.voterIn(),
+                        old.strangerIn(), old.electorates(), Map.of(), new Run(4, 2)),
+                sample(V4, "recoveryAnswer")
+                        .concat(hex("00000000" + "0000000000000004" + "0000000000000002")));
     }
 
     @Test
@@ -319,7 +329,7 @@ class PeerMessageTest {
                         Set.copyOf(numbers(512)), all, // A member reports at most so many losses.
                         byGroup(RecoveryAnswer.ELECTORATES_BYTES_MAX / electorateBytes,
                                 new Electorate(1, Set.of(1L))),
-                        Map.of())));
+                        Map.of(), new Run(4, -2))));
     }
 
     @Test
