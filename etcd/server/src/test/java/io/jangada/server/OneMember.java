@@ -53,6 +53,14 @@ public final class OneMember implements AutoCloseable {
         return server.member().orElseThrow();
     }
 
+    /** The state of {@code server}, for the message of a failed test. */
+    public static String describe(EtcdServer server) {
+        return server.member().map(member -> member.config().name() + " " + member.status())
+                .orElse("no member") + " ready=" + server.ready().state() + " "
+                + server.stopped().handle((ignored, failure) -> "stopped, failure=" + failure)
+                        .getNow("running");
+    }
+
     /** The connection to the client port. */
     public ManagedChannel channel() {
         return channel;

@@ -196,7 +196,7 @@ public final class GroupInternals {
                 && !isLeftBehind();
     }
 
-    /** Whether {@code peer} has told this run what it knows of this member's promises. Call it on the node loop. */
+    /** Whether {@code peer} has told this run what it knows of this member's promises. */
     public boolean hasAnswerOf(long peer) {
         return node.recovery().votingRight().hasAnswerOf(peer);
     }

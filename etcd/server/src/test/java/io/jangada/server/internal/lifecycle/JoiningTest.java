@@ -18,10 +18,12 @@ import io.jangada.api.etcd.MemberRemoveRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.harness.FreePorts;
+import io.jangada.harness.Polling;
 import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tcp.TcpOptions;
 import io.jangada.network.tcp.TcpRuntime;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.OneMember;
 import io.jangada.server.RebuildNeededException;
@@ -34,8 +36,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,9 +71,25 @@ class JoiningTest {
      * member.
      */
     private static void awaitVotes(EtcdServer server, int count) {
-        while (OneMember.inside(server).status().confState().voters().size() < count) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
+        Polling.until(() -> count + " voters: " + states(server), Polling.PATIENCE,
+                () -> OneMember.inside(server).status().confState().voters().size() >= count);
+    }
+
+    /** Like {@code event.get()}, but a wait that hangs fails with the states of {@code members}. */
+    private static void await(Future<?> event, EtcdServer... members) throws Exception {
+        Polling.until(() -> "a start or a stop: " + states(members), Polling.PATIENCE,
+                event::isDone);
+        event.get();
+    }
+
+    private static String states(EtcdServer... members) {
+        return Stream.of(members).map(OneMember::describe)
+                .collect(Collectors.joining("\n", "\n", ""));
+    }
+
+    private static boolean hasAnswerOf(EtcdServer member, EtcdServer peer) {
+        return GroupInternals.of(OneMember.inside(member).node())
+                .hasAnswerOf(OneMember.inside(peer).memberId());
     }
 
     private static ServerConfig joining(ServerConfig.Builder config, String cluster)
@@ -176,8 +196,8 @@ class JoiningTest {
         }
         try (EtcdServer zero = EtcdServer.start(founders.get(0));
                 EtcdServer one = EtcdServer.start(founders.get(1))) {
-            zero.ready().get();
-            one.ready().get();
+            await(zero.ready(), zero, one);
+            await(one.ready(), zero, one);
         }
         Files.move(folder.resolve("m0"), folder.resolve("volume0"));
         Files.move(folder.resolve("m1"), folder.resolve("volume1"));
@@ -186,23 +206,28 @@ class JoiningTest {
                 EtcdServer two = EtcdServer.start(founders.get(2))) {
             try (EtcdServer empty = EtcdServer.start(founders.get(0))) {
                 for (EtcdServer member : List.of(empty, one, two)) {
-                    member.ready().get();
+                    await(member.ready(), empty, one, two);
                 }
+                // Ready takes only a majority. If member 1 had not met this directory, it would believe the volume, and stop too.
+                Polling.until(() -> "member 1 to record member 0: " + states(empty, one, two),
+                        Polling.PATIENCE, () -> hasAnswerOf(empty, one));
             }
             Files.move(folder.resolve("m0"), folder.resolve("empty"));
             Files.move(folder.resolve("volume0"), folder.resolve("m0"));
             for (int start = 0; start < 2; start++) {
                 try (EtcdServer mounted = EtcdServer.start(founders.get(0))) {
-                    assertThatThrownBy(() -> mounted.stopped().get())
+                    assertThatThrownBy(() -> await(mounted.stopped(), mounted, one, two))
                             .hasCauseInstanceOf(StartException.class)
                             .hasMessageContaining("may have another history");
                 }
             }
             assertThat(folder.resolve("m0/member/db.corrupt")).doesNotExist();
+            assertThat(List.of(one, two)).as(() -> states(one, two))
+                    .noneMatch(other -> other.stopped().isDone());
 
             Files.move(folder.resolve("m0"), folder.resolve("kept"));
             try (EtcdServer advised = EtcdServer.start(founders.get(0))) {
-                advised.ready().get();
+                await(advised.ready(), advised, one, two);
             }
         }
     }
