@@ -29,7 +29,8 @@ public final class EtcdServer implements AutoCloseable {
 
     /**
      * Starts a member. Blocks while it reads the disk, but does not wait for a leader. If the member finds that its state must be rebuilt,
-     * it has already stopped when this method returns: {@link #stopped} ends with a {@link RebuildNeededException}.
+     * it has already stopped when this method returns: {@link #stopped} ends with a {@link RebuildNeededException}. If its peers show that it
+     * must not serve, {@link #stopped} ends with a {@link StartException}, however early that happens.
      *
      * @throws StartException if a port is in use; if the data directory is locked, damaged, unreadable or another member's; or if it is new
      *     and the flags for the initial cluster do not fit together. If a port is in use, nothing is written except certificates that the

@@ -65,6 +65,12 @@ final class Ending {
         return state.get() == State.TO_REBUILD;
     }
 
+    /** Whether the member stopped before it was ready, with a {@link StartException} that tells the operator why. */
+    boolean isARefusal() {
+        return state.get() == State.FAILED && ready.isCompletedExceptionally()
+                && ready.exceptionNow() instanceof StartException;
+    }
+
     /** Stops the member, so that the next start rebuilds it. */
     void rebuild(RebuildReason reason) {
         leave(State.TO_REBUILD, exceptions.rebuildNeeded().apply(reason));
