@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("packages")
 class ImageIT {
     private static final long LAYERS_BYTES_MAX = 60_000_000;
+    /** Only the image for this machine's architecture has AOT caches. */
+    private static final long CACHES_BYTES_MAX = 60_000_000;
     /** As an engine does, this gives a new volume the owner and the mode of the image's directory. */
     private static final String VOLUME = """
             test -d /srv/volume || cp -a /var/lib/etcd /srv/volume
@@ -33,7 +36,8 @@ class ImageIT {
         assertThat(image.configuration().get("architecture").getAsString()).isEqualTo(architecture);
         assertThat(image.manifest().get("RepoTags").getAsString())
                 .isEqualTo("jangada:" + Built.VERSION);
-        assertThat(Files.size(image.file())).isLessThan(LAYERS_BYTES_MAX);
+        assertThat(Files.size(image.file())).isLessThan(LAYERS_BYTES_MAX
+                + (architecture.equals(Built.ARCHITECTURE) ? CACHES_BYTES_MAX : 0));
         image.unpack(folder);
         Path home = folder.resolve("usr/local");
         for (String program : List.of("etcd", "etcdctl", "etcdutl", "jangada")) {
@@ -42,6 +46,33 @@ class ImageIT {
         assertThat(folder.resolve("app")).doesNotExist();
         Contents.hasOnlyTheNativeLibrariesOf(architecture, home);
         Contents.hasAllLicences(home);
+    }
+
+    /* The JVM silently ignores a cache that does not fit, so only its log of classes can tell. */
+    @Test
+    void memberAndClientUseTheirAotCaches(@TempDir Path folder) throws Exception {
+        Image image = Image.of(Built.ARCHITECTURE);
+        String url = Member.freeUrl();
+        String javaHome = System.getProperty("java.home");
+        String logClasses = "-Xlog:class+load";
+        String cached = "io.jangada.cli.Main source: shared objects file";
+        Map<String, String> variables = new HashMap<>(Member.serving(url));
+        variables.put("JAVA_HOME", javaHome);
+        variables.put("JANGADA_SERVER_JAVA_OPTS", logClasses + " -XX:AsyncLogBufferSize=16m");
+        try (Member member = new Member(
+                image.container(folder, "65532:0", VOLUME, image.defaults().get("Cmd")),
+                variables, folder.resolve("log"))) {
+            member.put(url);
+            String client = member.beside("""
+                    export JAVA_HOME='%s' JANGADA_JAVA_OPTS=%s
+                    etcdctl --endpoints=%s --dial-timeout=3m --command-timeout=3m member list
+                    """.formatted(javaHome, logClasses, url));
+            member.stop();
+            for (String log : List.of(member.log(), client)) {
+                assertThat(log.lines().filter(line -> line.contains("cli.Main source")))
+                        .singleElement().asString().contains(cached);
+            }
+        }
     }
 
     /* Earlier images ran as user 65532. */
