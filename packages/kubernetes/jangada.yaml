@@ -202,6 +202,8 @@ spec:
         app.kubernetes.io/instance: "jangada"
     spec:
       serviceAccountName: jangada-member
+      # The API server fills each of these two from the other. So a rollback can remove the account only if the chart owns both.
+      serviceAccount: jangada-member
       # Their variables, such as JANGADA_PORT, look like flags.
       enableServiceLinks: false
       securityContext:

@@ -3,6 +3,8 @@
 {{- define "jangada.s3Account" }}
 {{- with .serviceAccountName }}
 serviceAccountName: {{ quote . }}
+# Unless the chart owns this alias, the API server restores a removed account from it.
+serviceAccount: {{ quote . }}
 {{- end }}
 {{- end }}
 

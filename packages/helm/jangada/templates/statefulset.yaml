@@ -26,6 +26,8 @@ spec:
         {{- include "jangada.labels" . | nindent 8 }}
     spec:
       serviceAccountName: {{ .Release.Name }}-member
+      # The API server fills each of these two from the other. So a rollback can remove the account only if the chart owns both.
+      serviceAccount: {{ .Release.Name }}-member
       {{- include "jangada.pod" . | nindent 6 }}
       affinity:
         podAntiAffinity:
