@@ -36,12 +36,13 @@ public final class EtcdEntries {
      * A converter for the entries after those of a database.
      *
      * @param config has the flags with which etcd ran
-     * @param cluster the members at the index of etcd's database
+     * @param known the members at the index of etcd's database
      */
-    public EtcdEntries(ServerConfig config, StoredCluster cluster) {
+    public EtcdEntries(ServerConfig config, KnownMembers known) {
         long ttlMillis = 3L * config.electionTicks() / 2 * config.heartbeatIntervalMillis();
         this.requests = new EtcdRequests(Math.ceilDiv(ttlMillis, 1_000));
-        this.membership = new EtcdMembership(cluster, id -> config.maxLearners());
+        this.membership = new EtcdMembership(known, id -> config.maxLearners(),
+                result -> Optional.empty());
     }
 
     /**
@@ -52,8 +53,9 @@ public final class EtcdEntries {
      */
     public static StoredCluster founded(List<Entry> entries) throws EntryRefusedException {
         EntryId last = new EntryId(0, 0);
-        EtcdMembership founders = new EtcdMembership(new StoredCluster(List.of(), Set.of(), last),
-                id -> Integer.MAX_VALUE);
+        EtcdMembership founders = new EtcdMembership(
+                new KnownMembers(new StoredCluster(List.of(), Set.of(), last)),
+                id -> Integer.MAX_VALUE, result -> Optional.empty());
         for (Entry entry : entries) {
             if (entry.term() == 1 && entry.type() == EntryType.CONF_CHANGE) {
                 var ignored = founders.apply(data(entry));

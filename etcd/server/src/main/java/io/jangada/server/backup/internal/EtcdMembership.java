@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.api.membership.Member;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.EntryId;
 import io.jangada.server.backup.StoredCluster;
 import java.util.Collections;
 import java.util.HashSet;
@@ -18,7 +19,8 @@ import java.util.function.LongToIntFunction;
 /**
  * The members of an etcd cluster, as the changes in its log make them. etcd checks a change only when it applies the entry, and then skips
  * an invalid one (etcd: ValidateConfigurationChange). Our members apply every change in their log. So this class makes etcd's checks. They
- * depend only on the entries before, so all members convert a change in the same way. For one thread.
+ * depend only on the entries before, so all members convert a change in the same way. Where the releases of etcd
+ * {@linkplain KnownMembers differ}, the caller must supply the outcome. For one thread.
  */
 final class EtcdMembership {
     private static final int TYPE = 2;
@@ -27,16 +29,28 @@ final class EtcdMembership {
 
     private final Map<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
     private final Set<Long> removed;
+    private final Set<Long> updatedLearners;
     private final LongToIntFunction learnersMax;
+    private final Outcomes outcomes;
 
     /** A change that takes effect, and the member that it names. Only a new member has a name: other entries may have changed it since. */
     record Change(ConfChangeType type, Member member) {}
 
-    /** Begins with {@code cluster}. For the ID of a new learner, {@code learnersMax} gives the limit that etcd has checked. */
-    EtcdMembership(StoredCluster cluster, LongToIntFunction learnersMax) {
+    /** Decides the changes that only some releases of etcd accept. */
+    @FunctionalInterface
+    interface Outcomes {
+        /** Whether etcd accepted the promotion or addition that gives {@code result}; empty if nothing shows it. */
+        Optional<Boolean> isAccepted(Member result);
+    }
+
+    /** Begins with {@code known}. For the ID of a new learner, {@code learnersMax} gives the limit that etcd has checked. */
+    EtcdMembership(KnownMembers known, LongToIntFunction learnersMax, Outcomes outcomes) {
+        StoredCluster cluster = known.cluster();
         cluster.members().forEach(member -> members.put(member.getID(), member));
         this.removed = new HashSet<>(cluster.removed());
+        this.updatedLearners = new HashSet<>(known.updatedLearners());
         this.learnersMax = learnersMax;
+        this.outcomes = outcomes;
     }
 
     /** The members after the changes so far, by ascending unsigned ID. */
@@ -44,9 +58,9 @@ final class EtcdMembership {
         return List.copyOf(members.values());
     }
 
-    /** The IDs that can never return. */
-    Set<Long> removed() {
-        return Set.copyOf(removed);
+    /** The state after the changes so far, which reach up to {@code applied}. */
+    KnownMembers known(EntryId applied) {
+        return new KnownMembers(new StoredCluster(members(), removed, applied), updatedLearners);
     }
 
     /** Sets the name and the client URLs of a member, unless it was removed. */
@@ -82,29 +96,47 @@ final class EtcdMembership {
                 isNew ? member : member.toBuilder().clearMemberAttributes().build()));
     }
 
-    private Optional<Member> add(Member member) {
-        boolean isLearnerTooMany = isLearner(member) && members.values().stream()
-                .filter(EtcdMembership::isLearner)
-                .count() >= learnersMax.applyAsInt(member.getID());
-        return members.containsKey(member.getID()) || sharesUrl(member) || isLearnerTooMany
-                ? Optional.empty()
-                : put(member);
+    private Optional<Member> add(Member member) throws EntryRefusedException {
+        if (members.containsKey(member.getID()) || sharesUrl(member)) {
+            return Optional.empty();
+        }
+        long learners = members.values().stream().filter(EtcdMembership::isLearner).count();
+        int limit = learnersMax.applyAsInt(member.getID());
+        if (!isLearner(member) || learners < limit) {
+            return put(member);
+        }
+        return learners - updatedLearners.size() < limit && isAccepted("an addition", member)
+                ? put(member)
+                : Optional.empty();
     }
 
-    private Optional<Member> promote(long id) {
+    private Optional<Member> promote(long id) throws EntryRefusedException {
         Member member = members.get(id);
         if (member == null || !isLearner(member)) {
             return Optional.empty();
         }
         Member.Builder voter = member.toBuilder();
         voter.getRaftAttributesBuilder().setIsLearner(false);
+        if (updatedLearners.contains(id) && !isAccepted("a promotion", voter.build())) {
+            return Optional.empty();
+        }
+        updatedLearners.remove(id);
         return put(voter.build());
+    }
+
+    private boolean isAccepted(String change, Member result) throws EntryRefusedException {
+        return outcomes.isAccepted(result).orElseThrow(() -> new EntryRefusedException(
+                change + " of learner " + Long.toHexString(result.getID())
+                        + ", which only some etcd releases accept after a member update"));
     }
 
     private Optional<Member> update(Member named) {
         Member member = members.get(named.getID());
         if (member == null || sharesUrl(named)) {
             return Optional.empty();
+        }
+        if (isLearner(member) && !isLearner(named)) {
+            updatedLearners.add(member.getID());
         }
         Member.Builder moved = member.toBuilder();
         moved.getRaftAttributesBuilder().clearPeerUrls().addAllPeerUrls(urls(named));
@@ -120,6 +152,7 @@ final class EtcdMembership {
             throw new EntryRefusedException("a removal of the last voter");
         }
         removed.add(id);
+        updatedLearners.remove(id);
         return Optional.of(member);
     }
 

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -82,18 +83,18 @@ final class EtcdSnapFiles {
      * The cluster in the newest snapshot up to {@code indexMax}, or an empty cluster at index 0. Like etcd, it skips damaged files. A member
      * that the v2 store lacks has no peer URLs.
      */
-    static StoredCluster newest(Path directory, long indexMax) throws IOException {
+    static KnownMembers newest(Path directory, long indexMax) throws IOException {
         for (Path file : newestFirst(directory)) {
             try {
-                StoredCluster cluster = cluster(read(file));
-                if (cluster.applied().index() <= indexMax) {
-                    return cluster;
+                KnownMembers known = members(read(file));
+                if (known.cluster().applied().index() <= indexMax) {
+                    return known;
                 }
             } catch (EntryRefusedException | JsonParseException | NumberFormatException damaged) {
                 LOGGER.warn("skipped a damaged snapshot of etcd file={}", file);
             }
         }
-        return new StoredCluster(List.of(), Set.of(), new EntryId(0, 0));
+        return new KnownMembers(new StoredCluster(List.of(), Set.of(), new EntryId(0, 0)));
     }
 
     private static List<Path> newestFirst(Path directory) throws IOException {
@@ -120,16 +121,20 @@ final class EtcdSnapFiles {
         return Fields.parse(snapshot);
     }
 
-    private static StoredCluster cluster(Fields snapshot) throws EntryRefusedException {
+    private static KnownMembers members(Fields snapshot) throws EntryRefusedException {
         Fields metadata = Fields.parse(snapshot.bytes(SNAPSHOT_METADATA));
         Fields confState = Fields.parse(metadata.bytes(METADATA_CONF_STATE));
         Node store = clusterNode(snapshot.bytes(SNAPSHOT_STORE));
         List<Member> members = new ArrayList<>();
+        Set<Long> updatedLearners = new HashSet<>();
         for (int role : List.of(VOTERS, LEARNERS)) {
             for (long id : confState.numbers(role)) {
                 Node node = store.child("members").child(Long.toHexString(id));
                 Member.Builder member = node.child("raftAttributes").json().member(id).toBuilder()
                         .setMemberAttributes(node.child("attributes").json().attributes());
+                if (role == LEARNERS && !member.getRaftAttributes().getIsLearner()) {
+                    updatedLearners.add(id);
+                }
                 member.getRaftAttributesBuilder().setIsLearner(role == LEARNERS);
                 members.add(member.build());
             }
@@ -140,8 +145,9 @@ final class EtcdSnapFiles {
         Set<Long> removed = store.child("removed_members").names().stream()
                 .map(hex -> Long.parseUnsignedLong(hex, 16)).filter(id -> !roles.contains(id))
                 .collect(Collectors.toSet());
-        return new StoredCluster(members, removed,
-                new EntryId(metadata.number(METADATA_TERM), metadata.number(METADATA_INDEX)));
+        return new KnownMembers(new StoredCluster(members, removed,
+                new EntryId(metadata.number(METADATA_TERM), metadata.number(METADATA_INDEX))),
+                updatedLearners);
     }
 
     private static Node clusterNode(ByteString json) {

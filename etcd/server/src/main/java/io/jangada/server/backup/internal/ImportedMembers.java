@@ -26,7 +26,8 @@ import org.slf4j.Logger;
  * <li>etcd 3.7 takes everything from the records (etcd: buildConfStateFromV3store).
  * </ul>
  *
- * <p>The database also has a copy of Raft's ConfState, which serves as a check. For one thread, which it blocks.
+ * <p>The database also has a copy of Raft's ConfState, which serves as a check. It also decides whether etcd has promoted an
+ * {@linkplain KnownMembers updated learner}. For one thread, which it blocks.
  */
 public final class ImportedMembers {
     private static final Logger LOGGER = Loggers.SERVER;
@@ -45,55 +46,62 @@ public final class ImportedMembers {
      * @param recorded the records in the file {@code database}
      * @throws UnknownMembersException if the sources disagree, and nothing shows which one is right
      */
-    public static StoredCluster read(StoredCluster recorded, Path database, Path walDir)
+    public static KnownMembers read(StoredCluster recorded, Path database, Path walDir)
             throws IOException, UnknownMembersException {
         EtcdMeta meta = EtcdMeta.read(database);
         if (!meta.hasVersion("3.5") && !meta.hasVersion("3.6")) {
-            return recorded;
+            return new KnownMembers(recorded);
         }
-        StoredCluster snapshot = EtcdSnapFiles.newest(Objects.requireNonNull(database.getParent()),
+        KnownMembers snapshot = EtcdSnapFiles.newest(Objects.requireNonNull(database.getParent()),
                 recorded.applied().index());
         ImportedMembers sources = new ImportedMembers(recorded, meta);
         try {
-            return sources.fromReplay(MemberReplay.run(snapshot, walDir, recorded));
+            return sources.fromReplay(MemberReplay.run(snapshot, walDir, recorded, meta));
         } catch (SnapshotRefusedException unreadable) {
             return sources.fromRecords("a snapshot file or the log after it is missing or damaged ("
                     + unreadable.getMessage() + ")");
         }
     }
 
-    private StoredCluster fromReplay(MemberReplay replay) throws UnknownMembersException {
-        Roles roles = Roles.of(replay.cluster().members());
+    private KnownMembers fromReplay(MemberReplay replay) throws UnknownMembersException {
+        StoredCluster replayed = replay.known().cluster();
+        Roles roles = Roles.of(replayed.members());
         if (!replay.isSnapshotCurrent()) {
-            checkConfState(roles);
+            checkConfState(replay, roles);
         }
         List<Member> members = new ArrayList<>();
-        for (Member member : replay.cluster().members()) {
+        for (Member member : replayed.members()) {
             members.add(completed(member));
         }
         if (!describe(members).equals(describe(recorded.members()))) {
             if (!replay.isComplete()) {
-                throw new UnknownMembersException(
-                        "its log ends before index " + recorded.applied().index()
-                                + " with " + describe(members) + ", but its database has "
-                                + describe(recorded.members()));
+                throw shortLog(describe(members) + ", but its database has "
+                        + describe(recorded.members()));
             }
             LOGGER.info("ignored outdated member records in etcd's database members={} records={}",
                     describe(members), describe(recorded.members()));
         }
         Set<Long> removed = new HashSet<>(
-                (meta.hasVersion("3.5") ? replay.cluster() : recorded).removed());
+                (meta.hasVersion("3.5") ? replayed : recorded).removed());
         removed.removeIf(roles::contains);
-        return new StoredCluster(members, removed, recorded.applied());
+        return new KnownMembers(new StoredCluster(members, removed, recorded.applied()),
+                replay.known().updatedLearners());
     }
 
-    /* Releases differ in the changes that they reject. For example, 3.5.30 cannot promote a learner after an update of its peer URLs. */
-    private void checkConfState(Roles replayed) throws UnknownMembersException {
+    private void checkConfState(MemberReplay replay, Roles replayed)
+            throws UnknownMembersException {
         Roles copy = meta.confState().orElse(replayed);
         if (!copy.equals(replayed)) {
-            throw new UnknownMembersException(
-                    "its log gives " + replayed + ", but its database has " + copy);
+            String conflict = replayed + ", but its database has " + copy;
+            throw replay.isComplete()
+                    ? new UnknownMembersException("its log gives " + conflict)
+                    : shortLog(conflict);
         }
+    }
+
+    private UnknownMembersException shortLog(String conflict) {
+        return new UnknownMembersException.ShortLog(
+                "its log ends before index " + recorded.applied().index() + " with " + conflict);
     }
 
     private Member completed(Member replayed) throws UnknownMembersException {
@@ -111,7 +119,7 @@ public final class ImportedMembers {
         return member.build();
     }
 
-    private StoredCluster fromRecords(String why) throws UnknownMembersException {
+    private KnownMembers fromRecords(String why) throws UnknownMembersException {
         Roles roles = Roles.of(recorded.members());
         if (!meta.confState().equals(Optional.of(roles))) {
             throw new UnknownMembersException(
@@ -120,7 +128,7 @@ public final class ImportedMembers {
         LOGGER.warn(
                 "took the members from etcd's database, because {}: check their peer URLs members={}",
                 why, describe(recorded.members()));
-        return recorded;
+        return new KnownMembers(recorded, roles.learners()); // The lost files may have had an update of any learner.
     }
 
     private static List<String> describe(List<Member> members) {

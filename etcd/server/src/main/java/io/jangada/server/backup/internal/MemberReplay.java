@@ -10,37 +10,44 @@ import io.jangada.server.backup.SnapshotRefusedException;
 import io.jangada.server.backup.StoredCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The members as etcd 3.5 and 3.6 rebuild them at each start: from the newest Raft snapshot, and the log after it. The replay stops at the
  * database's index; {@link EtcdEntries} converts the later entries. Immutable.
  *
- * @param cluster the members and the removed IDs after the replay
+ * @param known the members and the removed IDs after the replay
  * @param isComplete whether the log reaches the database's index; a killed etcd may have applied entries that it had not yet logged
  * @param isSnapshotCurrent whether the log is complete, names the snapshot as its latest, and changes no member after it
  */
-record MemberReplay(StoredCluster cluster, boolean isComplete, boolean isSnapshotCurrent) {
+record MemberReplay(KnownMembers known, boolean isComplete, boolean isSnapshotCurrent) {
 
     /**
      * Replays the log in {@code walDir} from {@code snapshot} up to the index of {@code recorded}, the database's records.
      *
      * @throws SnapshotRefusedException if the log does not continue the snapshot, or is damaged
      */
-    static MemberReplay run(StoredCluster snapshot, Path walDir, StoredCluster recorded)
+    static MemberReplay run(KnownMembers snapshot, Path walDir, StoredCluster recorded,
+            EtcdMeta meta)
             throws IOException, UnknownMembersException {
-        long from = snapshot.applied().index();
+        long from = snapshot.cluster().applied().index();
         EntryId to = recorded.applied();
         EtcdLog log = EtcdLog.read(walDir, from,
                 entry -> entry.index() == to.index()
                         || (entry.index() < to.index() && concernsMembers(entry)));
-        EtcdMembership membership = new EtcdMembership(snapshot, id -> learnersMax(recorded, id));
+        Optional<Roles> copy = meta.confState();
+        // etcd rejected a new learner that has no record. It rejected a promotion if the copy of the ConfState still has the learner.
+        EtcdMembership membership = new EtcdMembership(snapshot, id -> learnersMax(recorded, id),
+                result -> result.getRaftAttributes().getIsLearner()
+                        ? Optional.of(false)
+                        : copy.map(roles -> !roles.learners().contains(result.getID())));
         boolean isChanged = false;
         for (Entry entry : log.entries()) {
             isChanged |= apply(entry, membership);
         }
         boolean isComplete = Math.max(from, log.commit()) >= to.index()
                 || (!log.entries().isEmpty() && log.entries().getLast().id().equals(to));
-        return new MemberReplay(new StoredCluster(membership.members(), membership.removed(), to),
+        return new MemberReplay(membership.known(to),
                 isComplete, isComplete && !isChanged && log.snapshotIndex() == from);
     }
 

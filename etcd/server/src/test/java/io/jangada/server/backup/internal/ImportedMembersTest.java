@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImportedMembersTest {
     private static final List<Long> NONE = List.of();
     private static final String PROMOTE = "{\"isPromote\":true}";
+    private static final String RESTART = "stop it with SIGTERM";
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
@@ -117,9 +118,9 @@ class ImportedMembersTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void databasesAtAnyIndexReachTheSameMembers(long applied) throws Exception {
-        StoredCluster cluster = read(promoted(applied).change(ADD_LEARNER_NODE, 3, learner(3))
+        KnownMembers known = known(promoted(applied).change(ADD_LEARNER_NODE, 3, learner(3))
                 .change(ADD_LEARNER_NODE, 4, learner(4)).change(UPDATE_NODE, 2, json(2, 9, "")));
-        EtcdEntries converter = new EtcdEntries(OneMember.config(folder).build(), cluster);
+        EtcdEntries converter = new EtcdEntries(OneMember.config(folder).build(), known);
         for (Entry entry : EtcdLog.read(folder.resolve("member/wal"), applied).entries()) {
             assertThat(converter.convert(entry, entry.index()).id()).isEqualTo(entry.id());
         }
@@ -186,7 +187,68 @@ class ImportedMembersTest {
 
     @Test
     void shortLogThatContradictsTheRecordsIsRefused() throws Exception {
-        assertRefused(founded(2, json(1, 9, "")), "its log ends before index 2");
+        assertRefused(founded(2, json(1, 9, "")), "its log ends before index 2", RESTART);
+    }
+
+    @Test
+    void shortLogThatContradictsTheConfStateIsRefused() throws Exception {
+        assertRefused(founded(2, voter(1), learner(2)).confState(List.of(1L), List.of(2L)),
+                "its log ends before index 2", RESTART);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void unappliedPromotionOfAnUpdatedLearnerIsRefused(long applied) throws Exception {
+        assertRefused(updated(applied).change(ADD_NODE, 2, PROMOTE), "a promotion of learner 2",
+                RESTART);
+    }
+
+    @Test
+    void snapshotShowsThatALearnerWasUpdated() throws Exception {
+        assertRefused(
+                etcd(5, voter(1), learner(2)).snapshot(5, List.of(1L), List.of(2L), store(9, 1, 2))
+                        .change(ADD_NODE, 2, PROMOTE),
+                "a promotion of learner 2", RESTART);
+    }
+
+    @Test
+    void lostSnapshotMayHideThatALearnerWasUpdated() throws Exception {
+        assertRefused(etcd(5, voter(1), learner(2)).confState(List.of(1L), List.of(2L))
+                .change(ADD_NODE, 2, PROMOTE), "a promotion of learner 2", RESTART);
+    }
+
+    @Test
+    void unappliedAdditionBesideAnUpdatedLearnerIsRefused() throws Exception {
+        assertRefused(updated(3).change(ADD_LEARNER_NODE, 3, learner(3)),
+                "an addition of learner 3", RESTART);
+    }
+
+    @Test
+    void confStateShowsThatAnUpdatedLearnerWasNotPromoted() throws Exception {
+        KnownMembers known = known(
+                updated(4).change(ADD_NODE, 2, PROMOTE).confState(List.of(1L), List.of(2L)));
+
+        assertThat(describe(known.cluster().members())).containsExactly("voter 1:1", "learner 2:9");
+        assertThat(known.updatedLearners()).containsExactly(2L);
+    }
+
+    @Test
+    void confStateShowsThatAnUpdatedLearnerWasPromoted() throws Exception {
+        KnownMembers known = known(
+                updated(4).change(ADD_NODE, 2, PROMOTE).confState(List.of(1L, 2L), NONE));
+
+        assertThat(describe(known.cluster().members())).containsExactly("voter 1:1", "voter 2:9");
+        assertThat(known.updatedLearners()).isEmpty();
+    }
+
+    @Test
+    void promotionOfAnUpdatedLearnerWithoutAConfStateIsRefused() throws Exception {
+        assertRefused(updated(4).change(ADD_NODE, 2, PROMOTE), "a promotion of learner 2");
+    }
+
+    @Test
+    void removedLearnerNoLongerCountsAsUpdated() throws Exception {
+        assertThat(known(updated(4).change(REMOVE_NODE, 2, "")).updatedLearners()).isEmpty();
     }
 
     @Test
@@ -207,10 +269,14 @@ class ImportedMembersTest {
     }
 
     private void assertRefused(EtcdDirectory etcd, String why) throws Exception {
+        assertRefused(etcd, why, "jangada snapshot restore");
+    }
+
+    private void assertRefused(EtcdDirectory etcd, String why, String remedy) throws Exception {
         ServerConfig config = OneMember.config(etcd.write()).build();
         assertThatThrownBy(() -> EtcdImport.check(config)).hasMessageContaining(why);
         assertThatThrownBy(() -> EtcdImport.run(config)).isInstanceOf(StartException.class)
-                .hasMessageContainingAll(why, "jangada snapshot restore");
+                .hasMessageContainingAll(why, remedy);
         assertThat(folder).isDirectoryNotContaining(file -> !file.endsWith("member"));
         assertThat(folder.resolve("member/snap/db")).exists();
     }
@@ -227,6 +293,12 @@ class ImportedMembersTest {
     private EtcdDirectory promoted(long applied) {
         return founded(applied, voter(1), learner(2)).change(ADD_LEARNER_NODE, 2, learner(2))
                 .change(ADD_NODE, 2, PROMOTE);
+    }
+
+    /** Entry 3 updates the peer URL of learner 2. */
+    private EtcdDirectory updated(long applied) {
+        return founded(applied, voter(1), learner(2)).change(ADD_LEARNER_NODE, 2, learner(2))
+                .change(UPDATE_NODE, 2, json(2, 9, ""));
     }
 
     private static String voter(int id) {
@@ -254,6 +326,10 @@ class ImportedMembersTest {
     }
 
     private static StoredCluster read(EtcdDirectory etcd) throws Exception {
+        return known(etcd).cluster();
+    }
+
+    private static KnownMembers known(EtcdDirectory etcd) throws Exception {
         Path member = etcd.write().resolve("member");
         try (SnapshotFile database = SnapshotFile.open(member.resolve("snap/db"))) {
             return ImportedMembers.read(database.cluster(), member.resolve("snap/db"),

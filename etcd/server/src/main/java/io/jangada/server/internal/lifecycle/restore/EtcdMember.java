@@ -21,6 +21,7 @@ import io.jangada.server.backup.internal.Deletions;
 import io.jangada.server.backup.internal.EntryRefusedException;
 import io.jangada.server.backup.internal.EtcdEntries;
 import io.jangada.server.backup.internal.ImportedMembers;
+import io.jangada.server.backup.internal.KnownMembers;
 import io.jangada.server.backup.internal.UnknownMembersException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
@@ -64,8 +65,11 @@ final class EtcdMember implements AutoCloseable {
         StoredCluster recorded = isUnwritten ? founded(walDir) : stored;
         this.log = EtcdLog.read(walDir, recorded.applied().index());
         checkDatabase(recorded.applied());
-        this.cluster = isUnwritten ? recorded : inRaft(recorded, file, walDir);
-        this.converter = new EtcdEntries(config, cluster);
+        KnownMembers known = isUnwritten
+                ? new KnownMembers(recorded)
+                : inRaft(recorded, file, walDir);
+        this.cluster = known.cluster();
+        this.converter = new EtcdEntries(config, known);
         checkOwnMember();
         for (Entry etcds : log.entries()) {
             try {
@@ -118,14 +122,15 @@ final class EtcdMember implements AutoCloseable {
         }
     }
 
-    private StoredCluster inRaft(StoredCluster recorded, Path file, Path walDir)
+    private KnownMembers inRaft(StoredCluster recorded, Path file, Path walDir)
             throws StartException, IOException {
         try {
             return ImportedMembers.read(recorded, file, walDir);
         } catch (UnknownMembersException unknown) {
-            throw refused("does not show who its members are: " + unknown.getMessage()
-                    + ". Save a snapshot with etcd, and restore it on every member"
-                    + " (jangada snapshot restore)");
+            String remedy = unknown instanceof UnknownMembersException.ShortLog
+                    ? START_ETCD
+                    : ". Save a snapshot with etcd, and restore it on every member (jangada snapshot restore)";
+            throw refused("does not show who its members are: " + unknown.getMessage() + remedy);
         }
     }
 
