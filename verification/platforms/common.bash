@@ -1,9 +1,10 @@
-# Builds, downloads and unpacks what the platforms need, without installing it.
-: "${root:?}" "${cache:?}" "${work:?}" "${logs:?}"
+# Builds, downloads and unpacks programs without installing them. verification/kubernetes uses this file too.
+: "${root:?}" "${here:?}" "${cache:?}" "${work:?}" "${logs:?}"
+junit=$(sed -n 's|.*<junit.version>\(.*\)<.*|\1|p' "$root/pom.xml")
 keyring=/usr/share/keyrings/debian-archive-keyring.gpg
 
 fail() {
-  echo "platforms: $1" >&2
+  echo "${here##*/}: $1" >&2
   exit 1
 }
 
@@ -12,11 +13,15 @@ quietly() {
   "$@" >>"$logs/setup.log" 2>&1 || { tail -n 20 "$logs/setup.log" >&2; fail "this command failed: $*"; }
 }
 
+find_jdk() {
+  (cd "$root" && home=$root && . etcd/cli/src/main/dist/lib/find-java.bash && find_java && echo "$java_home")
+}
+
 # build MODULES ARGUMENT...: builds into target/quick of each module.
 build() {
   echo "building $1"
   local jdk
-  jdk=$(cd "$root" && home=$root && . etcd/cli/src/main/dist/lib/find-java.bash && find_java && echo "$java_home")
+  jdk=$(find_jdk)
   quietly env -C "$root" "JAVA_HOME=$jdk" mvn -B -Pquick -am -pl "$@"
 }
 
@@ -59,6 +64,11 @@ END
   for package in "$state"/archives/*.deb; do
     dpkg --extract "$package" "$directory"
   done
+}
+
+create_junit() {
+  quietly env -C "$root" mvn -B --non-recursive dependency:copy \
+    "-Dartifact=org.junit.platform:junit-platform-console-standalone:$junit" "-DoutputDirectory=$1"
 }
 
 # overlay DIRECTORY: lays DIRECTORY/usr over /usr, read-only.

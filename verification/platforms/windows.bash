@@ -1,6 +1,5 @@
 # Runs the tests in windows-tests.txt on a Windows JDK under Wine 10. Wine 8, from Debian 12, crashes JDK 21.
-: "${root:?}" "${here:?}" "${cache:?}" "${work:?}" "${logs:?}"
-junit=$(sed -n 's|.*<junit.version>\(.*\)<.*|\1|p' "$root/pom.xml")
+: "${root:?}" "${here:?}" "${cache:?}" "${work:?}" "${logs:?}" "${junit:?}"
 mapfile -t modules < <(awk '/^[a-z]/ && !seen[$1]++ { print $1 }' "$here/windows-tests.txt")
 
 create_wine() {
@@ -16,11 +15,6 @@ create_jdk() {
   cp -rl conda/Library/lib/jvm "$1"
   cp conda/{msvcp,vcruntime}140*.dll "$1/bin"
   quietly micromamba env remove --yes --prefix "$work/conda" # Also removes its entry in ~/.conda.
-}
-
-create_junit() {
-  quietly env -C "$root" mvn -B --non-recursive dependency:copy \
-    "-Dartifact=org.junit.platform:junit-platform-console-standalone:$junit" "-DoutputDirectory=$1"
 }
 
 prepare() {

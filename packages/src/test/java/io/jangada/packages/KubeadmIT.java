@@ -22,6 +22,9 @@ import org.yaml.snakeyaml.Yaml;
 /**
  * Follows docs/server/kubeadm.md with the real kubeadm. The test stands in for the kubelet: it runs the pod's command in the image, with the pod's
  * mounts and probes. The node has a network of its own, since kubeadm fixes the ports.
+ *
+ * <p>
+ * This is the quick check for the gate. {@code verification/kubernetes/run kubeadm} runs the whole page under real kubelets.
  */
 @Tag("thorough")
 @Tag("packages")

@@ -1,0 +1,1 @@
+clusterDNS: ["192.0.2.1@NUMBER@"]
