@@ -274,7 +274,8 @@ spec:
               port: metrics
             periodSeconds: 2
             timeoutSeconds: 5
-            failureThreshold: 300
+            # A day: a pod with an empty volume fails this probe until it may found or join a cluster.
+            failureThreshold: 43200
           livenessProbe:
             httpGet:
               path: /livez

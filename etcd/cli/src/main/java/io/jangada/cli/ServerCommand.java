@@ -176,18 +176,26 @@ final class ServerCommand implements Callable<Integer> {
         if (tracing.isPresent()) {
             collector = new Collector(tracing.get(), flags.text("distributed-tracing-instance-id"));
         }
-        ServerConfig restartConfig = config;
         if (environment.containsKey(PodStart.VARIABLE)) {
             PodStart pod = new PodStart(flags, environment);
-            config = pod.awaitConfig();
-            restartConfig = pod.restartConfig();
-        } else if (flags.bool("force-new-cluster")) { // Only here: a restart within the process must keep the members that were added since.
+            EtcdServer first = startFirst(pod.awaitConfig(), options);
+            CompletableFuture<?> unusedEnd = first.ready().thenRunAsync(pod::finish);
+            return new Setup(pod.restartConfig(), options);
+        }
+        if (flags.bool("force-new-cluster")) { // Only here: a restart within the process must keep the members that were added since.
             ForcedCluster.begin(config);
         }
-        server = started(config, options);
+        EtcdServer ignored = startFirst(config, options);
+        return new Setup(config, options);
+    }
+
+    private EtcdServer startFirst(ServerConfig config, ServerOptions options)
+            throws StartException {
+        EtcdServer first = started(config, options);
+        server = first;
         logStart(config);
         SizesLine.log(config);
-        return new Setup(restartConfig, options);
+        return first;
     }
 
     /* The settings have the names of their flags, as in etcd's first log line. None of them is a secret. */

@@ -62,6 +62,10 @@ record PodFlags(FlagValues flags) {
         return flags.text(STATE).equals("existing");
     }
 
+    ServerConfig unchanged() throws ConfigException {
+        return ServerFlags.config(flags);
+    }
+
     /** A configuration that never founds a cluster. */
     ServerConfig joining() throws ConfigException {
         return with(Map.of(STATE, "existing"));

@@ -9,6 +9,7 @@ import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.lifecycle.StartRehearsal;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,18 +34,19 @@ public final class PodStart {
     /** The mount point of the pod's volume. */
     static final String VOLUME_VARIABLE = "JANGADA_VOLUME";
 
-    private static final int SEARCH_DEPTH_MAX = 4;
     private static final Logger LOGGER = LoggerFactory.getLogger(PodStart.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final PodFlags flags;
     private final Map<String, String> environment;
+    private final PodVolume volume;
     private final FoundingRules rules;
 
     /** {@code environment} must have {@link #VARIABLE}. */
     public PodStart(FlagValues values, Map<String, String> environment) throws ConfigException {
         this.flags = new PodFlags(values);
         this.environment = Map.copyOf(environment);
+        this.volume = new PodVolume(Path.of(environment.getOrDefault(VOLUME_VARIABLE, ".")));
         flags.check();
         this.rules = new FoundingRules(flags.ordinal(), flags::clusterId);
     }
@@ -59,7 +60,7 @@ public final class PodStart {
     public ServerConfig awaitConfig() throws ConfigException, StartException {
         ServerConfig config = flags.joining();
         if (!DataDirectory.isEmpty(config.dataDir())) {
-            return config;
+            return volume.isFounding() ? flags.unchanged() : config;
         }
         URI metrics = config.http().listenMetricsUrls().stream()
                 .filter(url -> !url.isTls() && !url.isSocket()).map(url -> URI.create(url.text()))
@@ -67,6 +68,7 @@ public final class PodStart {
                         "--listen-metrics-urls needs an http:// URL for the pod's probes"));
         try (var port = new WaitingPort(flags.name(),
                 new InetSocketAddress(metrics.getHost(), metrics.getPort()))) {
+            volume.endFounding();
             while (true) {
                 Optional<ServerConfig> allowed = flags.isFounded()
                         ? join(config, port)
@@ -77,7 +79,9 @@ public final class PodStart {
                 Thread.sleep(PAUSE);
             }
         } catch (IOException failed) {
-            throw new StartException("cannot listen at " + metrics + ": " + failed.getMessage(),
+            throw new StartException(
+                    "cannot use " + metrics + " or " + volume.root() + ": "
+                            + FileErrors.message(failed),
                     failed);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -85,11 +89,19 @@ public final class PodStart {
         }
     }
 
+    /** Call this when the member is ready. Any thread. */
+    public void finish() {
+        try {
+            volume.endFounding();
+        } catch (IOException failed) {
+            LOGGER.warn("cannot record that the founding is complete: {}",
+                    FileErrors.message(failed));
+        }
+    }
+
     private Optional<ServerConfig> foundOrJoin(int metricsPort, WaitingPort port)
-            throws ConfigException, InterruptedException {
-        Optional<File> unused = membersBelow(
-                new File(environment.getOrDefault(VOLUME_VARIABLE, ".")), SEARCH_DEPTH_MAX)
-                .findFirst();
+            throws ConfigException, IOException, InterruptedException {
+        Optional<File> unused = volume.findMember();
         int replicas;
         try {
             var objects = ReleaseObjects.of(flags.release(),
@@ -113,6 +125,7 @@ public final class PodStart {
                     // The pod is silent while its member starts. The others should hear the proposal first.
                     Thread.sleep(PAUSE.multipliedBy(2));
                 }
+                volume.beginFounding();
                 yield Optional.of(flags.founding(claims));
             }
             case FoundingRules.Join ignored -> join(flags.joining(replicas), port);
@@ -124,17 +137,6 @@ public final class PodStart {
                 yield Optional.empty();
             }
         };
-    }
-
-    /* An earlier installation may have had another --data-dir. */
-    private static Stream<File> membersBelow(File directory, int depth) {
-        if (new File(directory, "member/identity").exists()) {
-            return Stream.of(directory);
-        }
-        return depth == 0
-                ? Stream.empty()
-                : Stream.ofNullable(directory.listFiles(File::isDirectory)).flatMap(Stream::of)
-                        .flatMap(child -> membersBelow(child, depth - 1));
     }
 
     private static Optional<ServerConfig> join(ServerConfig config, WaitingPort port) {

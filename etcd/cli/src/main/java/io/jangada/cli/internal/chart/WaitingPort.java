@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The metrics port of a pod that runs no member yet. The pod is alive, is not ready, and says why. */
+/** The metrics port of a pod that runs no member yet. It fails all probes, and says why. */
 final class WaitingPort implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(WaitingPort.class);
 
@@ -37,14 +37,14 @@ final class WaitingPort implements AutoCloseable {
         }
     }
 
-    /* /metrics fails too, so that monitoring reports the member as down. */
+    /* If /livez passed, the startup probe would end, and leave the member only a minute to start. */
     private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
-            switch (exchange.getRequestURI().getPath()) {
-                case "/livez" -> send(exchange, HttpURLConnection.HTTP_OK, "text/plain", "ok");
-                case MemberView.PATH -> send(exchange, HttpURLConnection.HTTP_OK,
-                        "application/json", new Gson().toJson(report));
-                default -> send(exchange, HttpURLConnection.HTTP_UNAVAILABLE, "text/plain",
+            if (exchange.getRequestURI().getPath().equals(MemberView.PATH)) {
+                send(exchange, HttpURLConnection.HTTP_OK, "application/json",
+                        new Gson().toJson(report));
+            } else {
+                send(exchange, HttpURLConnection.HTTP_UNAVAILABLE, "text/plain",
                         "waiting: " + report.waiting());
             }
         }

@@ -66,15 +66,19 @@ final class LoopbackPod {
         return address + ":" + clientPort;
     }
 
-    /** Returns at once. The member starts when {@link PodStart} allows it. */
-    void start(String dataDir, String... moreFlags) throws Exception {
+    PodStart prepare(String dataDir, String... moreFlags) throws Exception {
         var urls = new MemberUrls(name, "http://" + endpoint(), peerUrl(),
                 "http://" + address + ":" + peerPort);
         List<String> flags = urls.flags(volume.resolve(dataDir), List.of(urls));
         flags.add("--listen-metrics-urls=http://" + address + ":" + metricsPort);
         flags.addAll(List.of(moreFlags));
-        var start = new PodStart(FlagValues.of(FlagArguments.parse(flags), Map.of()),
+        return new PodStart(FlagValues.of(FlagArguments.parse(flags), Map.of()),
                 api.environment(volume));
+    }
+
+    /** Returns at once. The member starts when {@link PodStart} allows it. */
+    void start(String dataDir, String... moreFlags) throws Exception {
+        PodStart start = prepare(dataDir, moreFlags);
         member = new CompletableFuture<>();
         starter = Thread.ofPlatform().daemon().start(() -> {
             try {
@@ -98,7 +102,7 @@ final class LoopbackPod {
             assertThat(member).as(name + " must wait: " + reason).isNotDone();
             return report() instanceof PodReport.Empty empty && empty.waiting().contains(reason);
         });
-        assertThat(List.of(status("/livez"), status("/readyz"))).containsExactly(200, 503);
+        assertThat(List.of(status("/livez"), status("/readyz"))).containsOnly(503);
         return ((PodReport.Empty) report()).proposal();
     }
 

@@ -13,6 +13,9 @@ import io.jangada.api.etcd.MemberAddRequest;
 import io.jangada.harness.FreePorts;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.Polling;
+import io.jangada.server.config.InitialClusterState;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import io.jangada.server.internal.services.health.MemberView;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,6 +69,8 @@ class PodStartTest {
         api.scale(1);
         dataInAnotherDirectoryPreventsAFounding(pods.getFirst());
         aFoundedReleaseNeverBeginsAgain(new LoopbackPod(0, ports, folder.resolve("new"), api));
+        aFounderThatIsKilledBeforeItHasALogGoesOn(
+                new LoopbackPod(0, ports, folder.resolve("killed"), api));
         api.close();
         anEmptyPodWaitsForTheApi(new LoopbackPod(0, ports, folder.resolve("new"), api));
         aRestartedMemberShowsItsEntriesWithoutApiOrQuorum(pods.getFirst());
@@ -131,6 +136,22 @@ class PodStartTest {
         pod.start(DATA, "--initial-cluster-state=existing");
         assertThat(pod.awaitWaiting("the only member has lost its data")).isEmpty();
         pod.stop();
+    }
+
+    private static void aFounderThatIsKilledBeforeItHasALogGoesOn(LoopbackPod pod)
+            throws Exception {
+        PodStart first = pod.prepare(DATA);
+        ServerConfig founding = first.awaitConfig();
+        DataDirectory.open(founding.dataDir(), () -> DataDirectory.Identity.of(founding)).close();
+
+        assertThat(pod.prepare(DATA).awaitConfig().initialClusterState())
+                .isEqualTo(InitialClusterState.NEW);
+        pod.start(DATA);
+        assertThat(pod.awaitReady().hasEntries()).isTrue();
+        first.finish();
+        pod.stop();
+        assertThat(pod.prepare(DATA).awaitConfig().initialClusterState())
+                .isEqualTo(InitialClusterState.EXISTING);
     }
 
     private static void anEmptyPodWaitsForTheApi(LoopbackPod pod) throws Exception {
