@@ -21,6 +21,7 @@
     <image.name>jangada:${project.version}</image.name>
     <!-- How to create the image's AOT caches: full, quick or none. -->
     <image.training>full</image.training>
+    <jib.skip>false</jib.skip>
     <image.untrained>${project.build.directory}/training.tar</image.untrained>
     <!-- The publisher sets this. The domain "invalid" is reserved for addresses that do not exist (RFC 2606). -->
     <release.maintainer>The Jangada Authors &lt;nobody@jangada.invalid&gt;</release.maintainer>
@@ -91,6 +92,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${jib.skip}</skip>
               <executable>${project.basedir}/src/main/train-image</executable>
               <arguments>
                 <argument>${image.untrained}</argument>
