@@ -43,7 +43,8 @@ import java.util.TreeMap;
  * thread.
  */
 final class EtcdMember implements AutoCloseable {
-    private static final String START_ETCD = ": start etcd on the directory once more, stop it with SIGTERM, and try again";
+    private static final String START_ETCD = ": start etcd on the directory once more, stop it with SIGTERM, and try again."
+            + " etcd may need its quorum for that: see \"The imported members\" in docs/server/moving.md";
     /** The version of an imported state: the first whose program can read its origin. It must be the same in all later releases. */
     private static final int IMPORTED_VERSION = 4;
 
