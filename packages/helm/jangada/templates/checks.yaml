@@ -70,8 +70,9 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- fail "ports.peer, clusterDomain and TLS between members cannot change: restore a backup into a new release" }}
 {{- end }}
 {{- $config := lookup "v1" "ConfigMap" $.Release.Namespace (printf "%s-members" $.Release.Name) }}
-{{- /* The pods of earlier charts found a cluster without proof. */}}
-{{- if and (not .spec.template.spec.serviceAccountName) .spec.replicas (ne (int .spec.replicas) (int $.Values.members)) (not ($config.data).ETCD_INITIAL_CLUSTER_STATE) }}
+{{- /* The pods of earlier charts and images found a cluster without proof. */}}
+{{- $isEarlier := or (not .spec.template.spec.serviceAccountName) (regexMatch ":0[.][1-5][.]0" $container.image) }}
+{{- if and $isEarlier .spec.replicas (ne (int .spec.replicas) (int $.Values.members)) (not ($config.data).ETCD_INITIAL_CLUSTER_STATE) }}
 {{- fail (printf "members cannot change from %v to %v before a rollout job has seen the cluster: first upgrade with members=%v" .spec.replicas $.Values.members .spec.replicas) }}
 {{- end }}
 {{- end }}

@@ -20,13 +20,17 @@ record PodFlags(FlagValues flags) {
     private static final String TOKEN = "initial-cluster-token";
     private static final String PEER_URL = "initial-advertise-peer-urls";
 
-    /** Throws for flags that the chart never gives. They come from edited manifests. */
-    void check() throws ConfigException {
+    /** The chart refuses this flag too, but a manifest may have been edited. */
+    void refuseForcing() throws ConfigException {
         if (flags.bool("force-new-cluster")) {
             throw new ConfigException(
                     "--force-new-cluster would make each pod a cluster of its own: remove the flag."
                             + " To continue from one volume, install the chart with restore.fromMember");
         }
+    }
+
+    /** Throws unless the names of the other pods follow from this one. A release of an earlier chart may have its own names. */
+    void checkName() throws ConfigException {
         if (!name().matches(".+-\\d{1,9}") || !flags.text(PEER_URL).contains("//" + name() + ".")) {
             throw new ConfigException("--name is " + name()
                     + ", but must be the pod's name, and begin the host name in --" + PEER_URL);

@@ -40,15 +40,18 @@ public final class PodStart {
     private final PodFlags flags;
     private final Map<String, String> environment;
     private final PodVolume volume;
-    private final FoundingRules rules;
+
+    /** One round of questions. Its result is empty if the member must wait. */
+    private interface Attempt {
+        Optional<ServerConfig> run() throws ConfigException, IOException, InterruptedException;
+    }
 
     /** {@code environment} must have {@link #VARIABLE}. */
     public PodStart(FlagValues values, Map<String, String> environment) throws ConfigException {
         this.flags = new PodFlags(values);
         this.environment = Map.copyOf(environment);
         this.volume = new PodVolume(Path.of(environment.getOrDefault(VOLUME_VARIABLE, ".")));
-        flags.check();
-        this.rules = new FoundingRules(flags.ordinal(), flags::clusterId);
+        flags.refuseForcing();
     }
 
     /** The configuration for later starts within this process. It never founds a cluster, even if the data has vanished. */
@@ -69,15 +72,9 @@ public final class PodStart {
         try (var port = new WaitingPort(flags.name(),
                 new InetSocketAddress(metrics.getHost(), metrics.getPort()))) {
             volume.endFounding();
-            while (true) {
-                Optional<ServerConfig> allowed = flags.isFounded()
-                        ? join(config, port)
-                        : foundOrJoin(metrics.getPort(), port);
-                if (allowed.isPresent()) {
-                    return allowed.get();
-                }
-                Thread.sleep(PAUSE);
-            }
+            return await(flags.isFounded()
+                    ? () -> join(config, port)
+                    : founding(metrics.getPort(), port));
         } catch (IOException failed) {
             throw new StartException(
                     "cannot use " + metrics + " or " + volume.root() + ": "
@@ -99,7 +96,24 @@ public final class PodStart {
         }
     }
 
-    private Optional<ServerConfig> foundOrJoin(int metricsPort, WaitingPort port)
+    private static ServerConfig await(Attempt attempt)
+            throws ConfigException, IOException, InterruptedException {
+        Optional<ServerConfig> allowed = attempt.run();
+        while (allowed.isEmpty()) {
+            Thread.sleep(PAUSE);
+            allowed = attempt.run();
+        }
+        return allowed.get();
+    }
+
+    private Attempt founding(int metricsPort, WaitingPort port) throws ConfigException {
+        flags.checkName();
+        FoundingRules rules = new FoundingRules(flags.ordinal(), flags::clusterId);
+        return () -> foundOrJoin(rules, metricsPort, port);
+    }
+
+    private Optional<ServerConfig> foundOrJoin(FoundingRules rules, int metricsPort,
+            WaitingPort port)
             throws ConfigException, IOException, InterruptedException {
         Optional<File> unused = volume.findMember();
         int replicas;

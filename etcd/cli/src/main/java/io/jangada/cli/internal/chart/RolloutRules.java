@@ -127,7 +127,7 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
 
     private Optional<Step> awaitWanted() {
         return IntStream.range(0, wanted).filter(ordinal -> !isReliable(ordinal)).boxed()
-                .findFirst()
+                .min(Comparator.comparing(ordinal -> !isLosingVolume(ordinal)))
                 .map(ordinal -> "pod " + ordinal + " is not available" + explain(ordinal))
                 .or(() -> Agreement.of(wantedPods()).dissent()).map(Step.Wait::new);
     }
@@ -143,7 +143,8 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
 
     private String explain(int ordinal) {
         if (isLosingVolume(ordinal)) {
-            return ": its claim is being deleted. If a majority keeps their volumes, delete the pod too";
+            return ": its claim is being deleted. If a majority keeps their volumes, delete the pod too."
+                    + " Otherwise save a snapshot first: the data goes with the pod";
         }
         PodReport report = release.pod(ordinal).map(Release.Pod::report)
                 .orElse(new PodReport.Silent("it does not exist"));

@@ -80,7 +80,7 @@ class PodStartTest {
     private static void flagsForOneMemberAreRefused(LoopbackPod pod) {
         assertThatThrownBy(() -> pod.start(DATA, "--force-new-cluster"))
                 .hasMessageContaining("restore.fromMember");
-        assertThatThrownBy(() -> pod.start(DATA, "--name=other-0"))
+        assertThatThrownBy(() -> pod.prepare(DATA, "--name=other-0").awaitConfig())
                 .hasMessageContaining("must be the pod's name");
     }
 
@@ -141,6 +141,8 @@ class PodStartTest {
     private static void aFounderThatIsKilledBeforeItHasALogGoesOn(LoopbackPod pod)
             throws Exception {
         PodStart first = pod.prepare(DATA);
+        Files.createFile(
+                Files.createDirectories(first.restartConfig().dataDir()).resolve("gc.log"));
         ServerConfig founding = first.awaitConfig();
         DataDirectory.open(founding.dataDir(), () -> DataDirectory.Identity.of(founding)).close();
 
@@ -150,7 +152,7 @@ class PodStartTest {
         assertThat(pod.awaitReady().hasEntries()).isTrue();
         first.finish();
         pod.stop();
-        assertThat(pod.prepare(DATA).awaitConfig().initialClusterState())
+        assertThat(pod.prepare(DATA, "--name=orders").awaitConfig().initialClusterState())
                 .isEqualTo(InitialClusterState.EXISTING);
     }
 

@@ -134,6 +134,7 @@ class RolloutRulesTest {
             AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:Ap04   | different members
             AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:silent | pod 2 is not available: timed out
             AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:empty  | its data directory is empty, and it waits
+            STUCK:empty    STUCK:empty    STUCK!:Ap_3      | pod 2 is not available: its claim is being deleted
             STUCK:Ap_3                                     | its cluster has 3 members
             AVAILABLE*!                                    | its claim is being deleted
             """)

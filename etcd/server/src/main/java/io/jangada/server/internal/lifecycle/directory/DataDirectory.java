@@ -223,11 +223,13 @@ public final class DataDirectory implements AutoCloseable {
         return new TextCopies(dataDir.resolve("member"), IDENTITY).exists();
     }
 
-    /** Whether {@code dataDir} is missing, or holds nothing but what a refused first start has left. */
+    /** Whether {@code dataDir} holds no member, and no part of an import or a restore. Other files do not count. */
     public static boolean isEmpty(Path dataDir) throws StartException {
         Path directory = dataDir.resolve("member");
         try (var files = Files.list(dataDir)) {
-            return files.allMatch(file -> file.equals(directory) || file.endsWith("lost+found"))
+            return files
+                    .allMatch(file -> file.equals(directory)
+                            || !String.valueOf(file.getFileName()).startsWith("member"))
                     && (Files.notExists(directory) || hasNoMember(directory));
         } catch (NoSuchFileException ignored) {
             return true;
