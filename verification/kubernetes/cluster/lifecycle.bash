@@ -9,6 +9,7 @@ claim_cluster() {
   exec 9>"$work.lock"
   flock --nonblock 9 || fail "another cluster is using $work"
   require_cgroups
+  [ -d /proc/sys/net/bridge ] || fail "the nodes need the kernel module br_netfilter"
   stop_cluster
   rm -rf "$logs"
   trap clean_up EXIT

@@ -140,6 +140,11 @@ final class Cluster implements AutoCloseable {
         return client.read(pods().getFirst()).tailMap(revision, false).firstKey();
     }
 
+    /** Allows one new cluster, which must have all writes up to the last one that {@code pod} has acknowledged. Call this once that pod is gone. */
+    void expectToContinueFrom(String pod) throws Exception {
+        expectRestoreTo(history.newestOf(pod));
+    }
+
     /** Allows one new cluster, which must have all writes up to {@code revision}. */
     void expectRestoreTo(long revision) throws Exception {
         terminal.await("the end of the old pods", () -> terminal.pods(Pod.MEMBERS).isEmpty());

@@ -59,7 +59,7 @@ record NodeOutages(Release release, Terminal terminal, Cluster cluster) implemen
     void continueWithoutANode() throws Exception {
         terminal.run("kubectl cordon node2; node-link node2 down");
         terminal.run(Page.block("--grace-period=0"));
-        release.restore(0, Page.block("restore.fromMember=2"), cluster.checkedRevision());
+        release.continueFromTheLastVolume();
         release.verify("continue from the last volume while a node is unreachable", 3, "a");
     }
 

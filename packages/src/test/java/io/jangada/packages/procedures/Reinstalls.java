@@ -78,10 +78,10 @@ record Reinstalls(Release release, Terminal terminal, Cluster cluster) {
         cluster.observe(Duration.ofSeconds(15));
         assertThat(lastTerm(0)).isLessThan(2);
         assertThat(lastTerm(2)).isGreaterThanOrEqualTo(2);
-        assertThat(terminal.run(Page.block("survivor.db"))).contains("Bound");
+        assertThat(terminal.run(Page.block("survivor.db"))).contains("Snapshot saved", "Bound");
         assertThat(terminal.file("survivor.db")).isNotEmptyFile();
 
-        release.restore(0, Page.block("restore.fromMember=2"), cluster.checkedRevision());
+        release.continueFromTheLastVolume();
         terminal.run(Page.block("old-*"));
         release.verify("continue from the last volume", 3, "a");
 

@@ -75,6 +75,15 @@ final class Release implements AutoCloseable {
         return terminal.run(exitCode, script.substring(install));
     }
 
+    /** Continues from the volume of pod 2, as the page says. */
+    void continueFromTheLastVolume() throws Exception {
+        String script = Page.block("restore.fromMember=2");
+        int install = script.indexOf("helm install");
+        terminal.run(script.substring(0, install));
+        cluster.expectToContinueFrom("jangada-2");
+        terminal.run(script.substring(install));
+    }
+
     /** Stops Helm as soon as {@code command} has created the rollout job. The job continues, and Helm marks the revision as failed. */
     void begin(String command) throws Exception {
         List<String> earlier = List.of("", rolloutUid());

@@ -3,6 +3,7 @@ package io.jangada.packages.procedures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 /** The acknowledged writes of a release. Throws as soon as they cannot come from one cluster that keeps them all. Thread-safe: synchronized. */
 final class WriteHistory {
     private final NavigableMap<Long, String> keysByRevision = new TreeMap<>();
+    private final Map<String, Long> newestByPod = new HashMap<>();
     private final Set<String> clusterIds = new HashSet<>();
     private final Set<String> origins = new HashSet<>();
 
@@ -29,12 +31,18 @@ final class WriteHistory {
 
     /** Adds a write that read the key of {@code earlierRevision}, which was the {@link #newest} when the write began. */
     synchronized void add(Write write, long earlierRevision) {
+        newestByPod.put(write.pod(), Math.max(write.revision(), newestOf(write.pod())));
         clusterIds.add(write.clusterId());
         assertThat(clusterIds).as("cluster IDs after %s", write).hasSize(1);
         assertThat(write.earlierRevision()).as("the earlier write, as %s read it", write)
                 .isEqualTo(earlierRevision);
         assertThat(keysByRevision.put(write.revision(), write.key()))
                 .as("another key with the revision of %s", write).isNull();
+    }
+
+    /** The highest revision that {@code pod} has acknowledged. Its log has all writes up to there. */
+    synchronized long newestOf(String pod) {
+        return newestByPod.getOrDefault(pod, 0L);
     }
 
     synchronized void addOrigin(String origin) {
@@ -50,6 +58,7 @@ final class WriteHistory {
     synchronized void expectRestoreTo(long revision) {
         keysByRevision.tailMap(revision, false).clear();
         assertThat(keysByRevision).as("writes to restore").isNotEmpty();
+        newestByPod.clear();
         clusterIds.clear();
         origins.clear();
     }

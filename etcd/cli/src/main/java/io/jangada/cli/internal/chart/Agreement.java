@@ -26,7 +26,8 @@ record Agreement(List<MemberView> views) {
     Optional<String> splitBrain() {
         return difference("clusters", view -> view.cluster() + " (" + view.origin() + ")")
                 .map(sides -> sides
-                        + ". Choose one cluster, uninstall, delete the claims of all other pods, and install again");
+                        + ". Choose one cluster, uninstall, delete the claims of all other pods, and install again."
+                        + " You lose the other clusters' writes, so save them first");
     }
 
     /** Describes the difference, unless all name one leader and the same members. */
