@@ -32,9 +32,9 @@ class ChartProceduresIT {
             changes.installWithJmx();
             changes.addMembersWithALateJob();
             changes.removeMembersAfterALoss();
-            changes.restartAllPods();
-            changes.replaceAVolume();
             changes.growVolumes();
+            changes.replaceAVolume();
+            changes.restartAllPods();
         }
     }
 
