@@ -28,7 +28,7 @@ record FailedChanges(Release release, Terminal terminal, Cluster cluster) {
 
         cluster.requireReady(2);
         release.begin(Release.UPGRADE + "--set flags={--no-such-flag}");
-        terminal.awaitLog(Pod.label(2), "--no-such-flag");
+        terminal.awaitLog(Pod.label(2), "not defined: -no-such-flag");
         release.awaitRolloutLog("waiting: pod 2 is not available");
         terminal.run("helm rollback jangada" + Release.WAIT);
         release.verify("roll back a setting that prevents startup", 3, "a");

@@ -88,6 +88,10 @@ final class RandomSteps {
         } else {
             change(next);
         }
+        if (voters.members().isEmpty()) {
+            // The page says that a first installation may never finish if it is changed before its first election.
+            terminal.await("the first election", () -> !cluster.voters().intact().isEmpty());
+        }
     }
 
     private void uninstall() throws Exception {
