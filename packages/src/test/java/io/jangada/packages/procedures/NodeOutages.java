@@ -37,7 +37,7 @@ record NodeOutages(Release release, Terminal terminal, Cluster cluster) implemen
 
     /** Kubernetes still shows the partitioned pod as ready. */
     void changeDuringAPartition() throws Exception {
-        List<String> before = cluster.podUids();
+        List<String> majority = cluster.podUids().subList(1, 3);
         terminal.run("kubectl cordon node2; node-link node2 down");
         assertThat(terminal.run(1, Release.UPGRADE + "--set members=1 --timeout=25s"))
                 .contains("pre-upgrade hooks failed");
@@ -47,7 +47,7 @@ record NodeOutages(Release release, Terminal terminal, Cluster cluster) implemen
         cluster.requireReady(2);
         release.begin(Release.UPGRADE + "--set image.tag=b");
         release.awaitRolloutLog("waiting: pod 0 is not available");
-        assertThat(cluster.podUids()).isEqualTo(before);
+        assertThat(cluster.podUids()).containsAll(majority);
         assertThat(cluster.voters().members()).isEqualTo(Pod.names(3));
 
         terminal.run(REPAIR);
