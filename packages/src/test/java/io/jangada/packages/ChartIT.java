@@ -137,8 +137,8 @@ class ChartIT {
             continuousBackup: {flags: [--keep=1d]}            | needs continuousBackup.claimName
             s3: {credentialsSecret: keys}                     | need continuousBackup.s3Url
             flags: [--force-new-cluster]                      | restore.fromMember
-            flags: [-force-new-cluster=TRUE]                  | restore.fromMember
-            flags: [--name, m1]                               | remove the flag
+            flags: [--force-new-cluster=TRUE]                 | restore.fromMember
+            flags: [--name=m1]                                | remove the flag
             flags: [--initial-cluster-state=new]              | remove the flag
             flags: [--config-file=/etc/etcd.yaml]             | remove the flag
             flags: [--discovery-srv=example.test]             | remove the flag
