@@ -43,5 +43,6 @@ join_node2() {
 # The node starts kube-proxy and CoreDNS when it has this file.
 finish_node() {
   write_file "$1" .kube/config <"$KUBECONFIG"
+  write_file "$1" /etc/kubernetes/addons.conf <"$KUBECONFIG"
   await "$1 to be ready" kubectl wait --for condition=Ready "node/$1"
 }

@@ -1,6 +1,6 @@
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
-clientConnection: {kubeconfig: /root/.kube/config}
+clientConnection: {kubeconfig: /etc/kubernetes/addons.conf}
 clusterCIDR: 10.244.0.0/16
 mode: iptables
 # With these values, kube-proxy writes no kernel setting.
