@@ -40,7 +40,7 @@ join_node2() {
   finish_node node2
 }
 
-# The node starts kube-proxy and CoreDNS when it has this file.
+# The node starts kube-proxy and CoreDNS when it has addons.conf.
 finish_node() {
   write_file "$1" .kube/config <"$KUBECONFIG"
   write_file "$1" /etc/kubernetes/addons.conf <"$KUBECONFIG"
