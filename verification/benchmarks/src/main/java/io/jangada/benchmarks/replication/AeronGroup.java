@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.IdleStrategy;
 
 /**
  * A group of Aeron Cluster, without snapshots. Aeron takes proposals only from a client. So one
@@ -28,7 +30,8 @@ final class AeronGroup implements ReplicatedGroup {
         this.clientRunner = clientRunner;
     }
 
-    static AeronGroup open(Path directory, byte[] payload)
+    /** @param idling creates the idle strategy of each thread */
+    static AeronGroup open(Path directory, byte[] payload, Supplier<IdleStrategy> idling)
             throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.reserve(3 * AeronMember.PORT_COUNT);
         AtomicBoolean resting = new AtomicBoolean();
@@ -36,11 +39,11 @@ final class AeronGroup implements ReplicatedGroup {
         try {
             for (int id = 0; id < 3; id++) {
                 started.add(AeronMember.start(id, ports, directory.resolve("member" + id),
-                        () -> new AeronParking(resting)));
+                        () -> new AeronParking(idling.get(), resting)));
             }
             List<AeronMember> members = Beginnings.leaderFirst(started, AeronMember::isLeader);
             AeronClient client = new AeronClient(members.getFirst().connect(), payload, resting);
-            AgentRunner runner = new AgentRunner(new AeronParking(resting),
+            AgentRunner runner = new AgentRunner(new AeronParking(idling.get(), resting),
                     Throwable::printStackTrace, null, client);
             AgentRunner.startOnThread(runner);
             return new AeronGroup(members, client, runner);

@@ -4,7 +4,6 @@ package io.jangada.benchmarks.replication;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -15,10 +14,11 @@ import org.agrona.concurrent.IdleStrategy;
 final class AeronParking implements IdleStrategy {
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final IdleStrategy working = new BackoffIdleStrategy();
+    private final IdleStrategy working;
     private final AtomicBoolean resting;
 
-    AeronParking(AtomicBoolean resting) {
+    AeronParking(IdleStrategy working, AtomicBoolean resting) {
+        this.working = working;
         this.resting = resting;
     }
 

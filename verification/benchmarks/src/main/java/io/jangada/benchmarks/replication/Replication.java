@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     "logs on disk with fsync, a state machine that counts, a closed loop of proposals to the leader.",
     ""})
 public final class Replication implements Callable<Integer> {
-    @Option(names = "--systems", split = ",", defaultValue = "jangada,aeron,jraft,ratis", description = "Systems to measure (default: ${DEFAULT-VALUE}). NAME=DIRECTORY adds the build of Jangada whose jars are in DIRECTORY.")
+    @Option(names = "--systems", split = ",", defaultValue = "jangada,aeron,aeron_parking,jraft,ratis", description = "Systems to measure (default: ${DEFAULT-VALUE}). NAME=DIRECTORY adds the build of Jangada whose jars are in DIRECTORY.")
     private List<Contender> systems = new ArrayList<>();
 
     @Option(names = "--payload-bytes", split = ",", defaultValue = "16,256,4096", description = "Sizes of a proposal (default: ${DEFAULT-VALUE}).")
@@ -35,6 +35,9 @@ public final class Replication implements Callable<Integer> {
 
     @Option(names = "--in-flight", split = ",", defaultValue = "1,64,1024", description = "Proposals outstanding (default: ${DEFAULT-VALUE}).")
     private List<Integer> inFlight = new ArrayList<>();
+
+    @Option(names = "--caller", defaultValue = "thread", description = "Where proposals come from: thread (one client thread) or callback (the callback of the previous result). Aeron always has one client thread (default: ${DEFAULT-VALUE}).")
+    private Caller caller = Caller.THREAD;
 
     @Option(names = "--rounds", defaultValue = "2", description = "How often each system is measured at each point (default: ${DEFAULT-VALUE}).")
     private int roundCount;
@@ -57,6 +60,7 @@ public final class Replication implements Callable<Integer> {
     /** Runs the program and ends the process. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new Replication())
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .registerConverter(Contender.class, Contender::parse)
                 .execute(arguments));
     }
@@ -117,7 +121,8 @@ public final class Replication implements Callable<Integer> {
         words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         words.add("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED"); // Aeron's buffers need it.
         words.addAll(List.of("-cp", contender.classPath(System.getProperty("java.class.path")),
-                SystemRun.class.getName(), contender.system().name(), home.toString(),
+                SystemRun.class.getName(), contender.system().name(), caller.name(),
+                home.toString(),
                 Integer.toString(settleSeconds), Integer.toString(warmUpSeconds),
                 Integer.toString(durationSeconds)));
         return words;

@@ -27,6 +27,7 @@ final class SystemRun {
     private static final int SETTLE_IN_FLIGHT = 256;
 
     private final ReplicationSystem system;
+    private final Caller caller;
     private final Path directory;
     private final Windows windows;
     private boolean settled;
@@ -48,25 +49,27 @@ final class SystemRun {
         }
     }
 
-    private SystemRun(ReplicationSystem system, Path directory, Windows windows) {
+    private SystemRun(ReplicationSystem system, Caller caller, Path directory, Windows windows) {
         this.system = system;
+        this.caller = caller;
         this.directory = directory;
         this.windows = windows;
     }
 
     /**
-     * Runs the program. Its arguments are the system, the directory, and the seconds to settle, to
+     * Runs the program. Its arguments are the system, the caller, the directory, and the seconds to settle, to
      * warm up and to measure. An input line has the payload and the number of open proposals, with
      * a space between. Ends the process explicitly, because some systems leave threads running.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         // Otherwise, each new group would log its start and stop.
         Logger.getLogger("").setLevel(Level.SEVERE);
-        Windows windows = new Windows(Integer.parseInt(arguments[2]),
-                Integer.parseInt(arguments[3]), Integer.parseInt(arguments[4]));
+        Windows windows = new Windows(Integer.parseInt(arguments[3]),
+                Integer.parseInt(arguments[4]), Integer.parseInt(arguments[5]));
         BufferedReader in = new BufferedReader(
                 new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        new SystemRun(ReplicationSystem.valueOf(arguments[0]), Path.of(arguments[1]), windows)
+        new SystemRun(ReplicationSystem.valueOf(arguments[0]), Caller.valueOf(arguments[1]),
+                Path.of(arguments[2]), windows)
                 .run(in);
         System.exit(0);
     }
@@ -85,7 +88,7 @@ final class SystemRun {
     private @Nullable Point runGroup(Point first, BufferedReader in)
             throws IOException, InterruptedException {
         Path home = directory.resolve("payload" + first.payloadBytes());
-        try (ReplicatedGroup group = system.open(home, first.payloadBytes())) {
+        try (ReplicatedGroup group = system.open(home, first.payloadBytes(), caller)) {
             long applied = 0;
             if (!settled) {
                 applied += load(group, SETTLE_IN_FLIGHT, windows.settleSeconds());

@@ -18,10 +18,12 @@ class ReplicationSystemTest {
     private static final int PROPOSALS = 100;
 
     @ParameterizedTest
-    @EnumSource(names = "JANGADA") // A test cannot hold the others to lead on on a busy machine.
-    void everyMemberAppliesEveryProposal(ReplicationSystem system, @TempDir Path directory)
+    @EnumSource
+    void everyMemberAppliesEveryProposal(Caller caller, @TempDir Path directory)
             throws Exception {
-        try (ReplicatedGroup group = system.open(directory.resolve("group"), 16)) {
+        // The other systems may lose their leader on a busy machine.
+        try (ReplicatedGroup group = ReplicationSystem.JANGADA.open(directory.resolve("group"), 16,
+                caller)) {
             CountDownLatch over = new CountDownLatch(PROPOSALS);
             AtomicInteger applied = new AtomicInteger();
             for (int i = 0; i < PROPOSALS; i++) {
