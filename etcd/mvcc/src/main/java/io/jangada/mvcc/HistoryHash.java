@@ -39,9 +39,10 @@ final class HistoryHash {
     /** Reads the history in order. It looks up keys only if it finds more than {@code replacedCountMax} {@link ReplacedPuts}. */
     static KvHash of(Reads reads, long revision, long compactRevision, int replacedCountMax) {
         BumpRow bump = new BumpRow(reads.reader(), revision);
-        long keptAt = revision >= 1 && (bump.rest().isPresent() || reads.hasKeys(revision))
-                ? revision
-                : compactRevision;
+        long keptAt = revision >= 1
+                && (bump.rest().isPresent() || reads.hasKeys(KeyRange.ALL, revision))
+                        ? revision
+                        : compactRevision;
         ReplacedPuts replaced = ReplacedPuts.find(reads, compactRevision, keptAt, replacedCountMax);
         Checksum crc = new Checksum();
         crc.add(BUCKET);

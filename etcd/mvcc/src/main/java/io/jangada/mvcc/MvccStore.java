@@ -35,6 +35,7 @@ public final class MvccStore implements AutoCloseable {
     private final Backend backend;
     private final LatestCache cache;
     private final AbsentKeys absent;
+    private final long rangeCacheBytes;
     private final CompactedHistory compacted = new CompactedHistory();
     /** Imported history may have gaps before this revision, which only a compaction hides from watchers. */
     private long gaplessRevision = NEVER_COMPACTED;
@@ -73,6 +74,7 @@ public final class MvccStore implements AutoCloseable {
         this.backend = backend;
         this.cache = new LatestCache(cacheBytesMax);
         this.absent = new AbsentKeys(cacheBytesMax / 2);
+        this.rangeCacheBytes = cacheBytesMax / 2;
         this.published = published(snapshot);
         this.live = storedLiveBytes(backend, published.reads());
         this.compactor = new Compactor(backend, cache, live, published.reads());
@@ -99,7 +101,7 @@ public final class MvccStore implements AutoCloseable {
      * Like {@link #open(Backend)}, with a cache of the given size.
      *
      * @param cacheBytesMax the heap size for the latest key-values that were written; 0 for no cache. Once the store {@linkplain #countKeys
-     *     counts its keys}, a filter of them may take half as much again
+     *     counts its keys}, a filter of them may take half as much again, and so may recently listed ranges
      * @throws StoreVersionException if the backend has another format
      */
     public static MvccStore open(Backend backend, long cacheBytesMax) {
@@ -138,8 +140,9 @@ public final class MvccStore implements AutoCloseable {
                 .orElse(FIRST_REVISION);
         long compactRevision = snapshot.get(Table.META, Rows.COMPACT_REVISION).map(Rows::number)
                 .orElse(NEVER_COMPACTED);
-        return new Published(snapshot, cache, revision, compactRevision, StoredCounts
-                .load(new Reads(snapshot, revision, compactRevision, KeyCounts.UNKNOWN)));
+        return new Published(snapshot, cache, new RangeCache(rangeCacheBytes, revision), revision,
+                compactRevision, StoredCounts
+                        .load(new Reads(snapshot, revision, compactRevision, KeyCounts.UNKNOWN)));
     }
 
     /** Sets the listener for commits. There is one at a time. */
@@ -261,7 +264,11 @@ public final class MvccStore implements AutoCloseable {
         absent.written(pending);
         compacted.written(pending.bytes());
         maybeKeepCompacted(after);
-        publish(after, after.counts());
+        RangeCache ranges = isImport
+                ? new RangeCache(rangeCacheBytes, after.revision())
+                : published.ranges();
+        ranges.written(pending, after.revision());
+        publish(after, after.counts(), ranges);
         if (survey != null) {
             survey.follow(changes);
         }
@@ -280,8 +287,9 @@ public final class MvccStore implements AutoCloseable {
     private void maybeKeepCompacted(Reads after) {
         long readableRevision = Math.max(compactRevision(), gaplessRevision);
         if (after.compactRevision() > readableRevision) {
-            compacted.keep(after.compactRevision(), new Published(backend.snapshot(), cache,
-                    after.revision(), readableRevision, KeyCounts.UNKNOWN));
+            compacted.keep(after.compactRevision(),
+                    new Published(backend.snapshot(), cache, new RangeCache(0, after.revision()),
+                            after.revision(), readableRevision, KeyCounts.UNKNOWN));
         }
     }
 
@@ -299,7 +307,12 @@ public final class MvccStore implements AutoCloseable {
     }
 
     private void publish(Reads after, KeyCounts counts) {
-        publish(new Published(backend.snapshot(), cache, after.revision(), after.compactRevision(),
+        publish(after, counts, published.ranges());
+    }
+
+    private void publish(Reads after, KeyCounts counts, RangeCache ranges) {
+        publish(new Published(backend.snapshot(), cache, ranges, after.revision(),
+                after.compactRevision(),
                 counts));
     }
 

@@ -15,13 +15,16 @@ final class Published {
     private final Reads reads;
     private final LatestCache cache;
     private final long cacheVersion;
+    private final RangeCache ranges;
     private final AtomicInteger references = new AtomicInteger(1);
 
-    /** {@code cache} must match {@code snapshot} now. */
-    Published(BackendSnapshot snapshot, LatestCache cache, long revision, long compactRevision,
+    /** Both caches must match {@code snapshot} now. */
+    Published(BackendSnapshot snapshot, LatestCache cache, RangeCache ranges, long revision,
+            long compactRevision,
             KeyCounts counts) {
         this.snapshot = snapshot;
         this.cache = cache;
+        this.ranges = ranges;
         this.cacheVersion = cache.version();
         this.reads = new Reads(snapshot, revision, compactRevision, counts);
     }
@@ -34,6 +37,10 @@ final class Published {
     Reads readsInMemory() {
         return new Reads(cache.shared(snapshot.inMemory(), cacheVersion), reads.revision(),
                 reads.compactRevision(), reads.counts());
+    }
+
+    RangeCache ranges() {
+        return ranges;
     }
 
     BackendSnapshot snapshot() {

@@ -23,20 +23,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class ReadView implements AutoCloseable {
     private final Published published;
     private final Reads reads;
+    private final boolean isInMemory;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     ReadView(Published published) {
-        this(published, published.reads());
+        this(published, /* isInMemory= */ false);
     }
 
-    private ReadView(Published published, Reads reads) {
+    private ReadView(Published published, boolean isInMemory) {
         this.published = published;
-        this.reads = reads;
+        this.reads = isInMemory ? published.readsInMemory() : published.reads();
+        this.isInMemory = isInMemory;
     }
 
     /** See {@link MvccStore#viewInMemory}. */
     static ReadView inMemory(Published published) {
-        return new ReadView(published, published.readsInMemory());
+        return new ReadView(published, /* isInMemory= */ true);
     }
 
     /** The latest revision in this view. */
@@ -68,7 +70,9 @@ public final class ReadView implements AutoCloseable {
      * @throws FutureRevisionException if the requested revision does not exist yet
      */
     public RangePage page(KeyRange range, RangeOptions options, long bytesMax) {
-        return reads.page(range, options, bytesMax);
+        return isInMemory
+                ? reads.page(range, options, bytesMax)
+                : published.ranges().page(reads, range, options, bytesMax);
     }
 
     /**

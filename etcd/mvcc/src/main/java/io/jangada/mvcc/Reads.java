@@ -162,17 +162,9 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         }
     }
 
-    /** Whether any key existed at {@code atRevision}, which must be readable. */
-    boolean hasKeys(long atRevision) {
-        try (Cursor rows = reader.cursor(Table.CURRENT, ByteString.EMPTY, ByteString.EMPTY);
-                Lookback lookback = new Lookback(reader, KeyRange.ALL)) {
-            for (; rows.isValid(); rows.next()) {
-                if (lookback.find(rows.key(), link(rows), atRevision).isPut()) {
-                    return true;
-                }
-            }
-        }
-        return false;
+    /** Whether {@code range} had any key at {@code atRevision}, which must be readable. */
+    boolean hasKeys(KeyRange range, long atRevision) {
+        return collect(range, new RangeOptions(atRevision, 0, Content.COUNT), 0).hasMore();
     }
 
     /**

@@ -142,6 +142,7 @@ final class RandomRun {
                         .isEqualTo(other.hashKv(options.revision()))
                         .isEqualTo(hashByLookUps(options.revision(), i));
             }
+            checkPages(view);
             assertThat(view.leases()).isEqualTo(List.copyOf(model.leases.values()));
             for (long lease : model.leases.keySet()) {
                 assertThat(view.leaseKeys(lease)).isEqualTo(model.leaseKeys(lease));
@@ -153,6 +154,21 @@ final class RandomRun {
             assertThat(slice.changes().stream().flatMap(c -> c.events().stream())
                     .map(e -> new Model.Step(e.type(), e.keyValue())).toList())
                     .as("seed %d", seed).isEqualTo(model.slice(KeyRange.ALL, from));
+        }
+    }
+
+    /* Earlier calls have left their ranges in the store's cache. */
+    private void checkPages(ReadView view) {
+        try (BackendSnapshot rows = store.backendSnapshot()) {
+            Reads uncached = new Reads(rows, model.revision, model.compactRevision,
+                    KeyCounts.UNKNOWN);
+            for (int i = 0; i < 16; i++) {
+                KeyRange range = range();
+                RangeOptions options = options(model.revision);
+                long bytesMax = 1L << random.nextInt(20);
+                assertThat(view.page(range, options, bytesMax)).as("seed %d", seed)
+                        .isEqualTo(uncached.page(range, options, bytesMax));
+            }
         }
     }
 

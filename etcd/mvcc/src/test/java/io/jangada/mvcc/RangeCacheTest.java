@@ -1,0 +1,139 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.mvcc;
+
+import static io.jangada.mvcc.StoreContract.bytes;
+import static io.jangada.mvcc.StoreContract.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.mvcc.RangeOptions.Content;
+import io.jangada.mvcc.backend.MemoryBackend;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class RangeCacheTest {
+    private static final int CACHE_BYTES = 100_000;
+
+    private final CountingBackend backend = new CountingBackend(new MemoryBackend());
+    private final MvccStore store = MvccStore.open(backend, 2 * CACHE_BYTES);
+
+    RangeCacheTest() {
+        put(store, "a1", "one");
+        put(store, "a3", "three");
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void repeatedListReadsNoRowsWhileOtherKeysChange() {
+        assertThat(readsRows("a")).isTrue();
+        put(store, "b", "other");
+
+        assertThat(readsRows("a")).isFalse();
+        assertThat(readsRows("a3")).isFalse();
+    }
+
+    @Test
+    void listShowsNewAndChangedKeys() {
+        assertThat(values("a")).containsExactly("one", "three");
+        put(store, "a2", "two");
+        assertThat(values("a")).containsExactly("one", "two", "three");
+        put(store, "a1", "new");
+        assertThat(values("a")).containsExactly("new", "two", "three");
+    }
+
+    @Test
+    void olderViewNeitherFillsTheCacheNorSeesLaterRanges() {
+        try (ReadView older = store.view()) {
+            put(store, "a1", "new");
+
+            assertThat(values(older, "a", RangeOptions.LATEST)).containsExactly("one", "three");
+            assertThat(values("a")).containsExactly("new", "three");
+            assertThat(values(older, "a", RangeOptions.LATEST)).containsExactly("one", "three");
+        }
+    }
+
+    @Test
+    void listsWithAndWithoutValuesGetWhatTheyAskFor() {
+        RangeOptions keys = RangeOptions.LATEST.returning(Content.KEYS);
+        try (ReadView view = store.view()) {
+            assertThat(values(view, "a", keys)).containsExactly("", "");
+            assertThat(values("a")).containsExactly("one", "three");
+            assertThat(values(view, "a", keys)).containsExactly("", "");
+        }
+    }
+
+    @Test
+    void cachedRangeOfACompactedRevisionIsRefused() {
+        RangeOptions old = RangeOptions.LATEST.at(store.revision());
+        assertThat(values("a")).hasSize(2);
+        put(store, "b", "other");
+        StoreContract.compact(store, store.revision());
+
+        try (ReadView view = store.view()) {
+            assertThatThrownBy(() -> values(view, "a", old)).isInstanceOf(CompactedException.class);
+        }
+    }
+
+    @Test
+    void restoredStateSharesNoRangesWithAnOldViewOfTheSameRevision() throws IOException {
+        try (MvccStore other = MvccStore.open(new MemoryBackend()); ReadView old = store.view()) {
+            put(other, "a1", "x");
+            put(other, "a2", "y");
+            store.restore(new ByteArrayInputStream(StoreContract.state(other)));
+
+            assertThat(values(old, "a", RangeOptions.LATEST)).containsExactly("one", "three");
+            assertThat(values("a")).containsExactly("x", "y");
+        }
+    }
+
+    @Test
+    void importSharesNoRangesWithAnOldViewOfTheSameRevision() throws MalformedHistoryException {
+        try (ReadView old = store.view()) {
+            long revision = old.revision();
+            ApplyBatch batch = store.beginBatch();
+            batch.importChange(new ChangeId(revision, 1, EventType.PUT).row(),
+                    new KeyValue(bytes("a2"), revision, revision, 1, bytes("two"), 0).encode());
+            batch.commit();
+
+            assertThat(values(old, "a", RangeOptions.LATEST)).containsExactly("one", "three");
+            assertThat(values("a")).containsExactly("one", "two", "three");
+        }
+    }
+
+    @Test
+    void fullCacheAdmitsSlowlyAndDropsTheLeastRecentlyUsedRange() {
+        List.of("x", "y", "z").forEach(key -> put(store, key, "v".repeat(CACHE_BYTES * 2 / 5)));
+        assertThat(Stream.of("x", "y", "x").map(this::readsRows)).containsExactly(true, true,
+                false);
+
+        long misses = Stream.generate(() -> "z").limit(100).filter(this::readsRows).count();
+
+        assertThat(misses).isBetween(10L, (long) RangeCache.READ_BYTES_PER_ADMITTED);
+        assertThat(Stream.of("x", "y").map(this::readsRows)).containsExactly(false, true);
+    }
+
+    private boolean readsRows(String prefix) {
+        long before = backend.rows;
+        assertThat(values(prefix)).isNotEmpty();
+        return backend.rows > before;
+    }
+
+    private List<String> values(String prefix) {
+        try (ReadView view = store.view()) {
+            return values(view, prefix, RangeOptions.LATEST);
+        }
+    }
+
+    private static List<String> values(ReadView view, String prefix, RangeOptions options) {
+        return view.page(KeyRange.prefix(bytes(prefix)), options, Long.MAX_VALUE).keyValues()
+                .stream().map(found -> found.value().toStringUtf8()).toList();
+    }
+}
