@@ -5,13 +5,15 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.RangeReader;
+import io.jangada.server.apply.internal.StoredStandby;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The number of keys in ranges that clients read page by page. Each answer has the number of keys in the rest of the range. It is counted
- * for the first page and remembered for the next ones, since the data of a revision does not change. Thread-safe.
+ * for the first page and remembered for the next ones, and for repeats of the same page, since the data of a revision does not change.
+ * Thread-safe.
  */
 final class PageCounts {
     /** The number of ranges to remember. The one that was not used for the longest time is forgotten, and counted again if needed. */
@@ -39,12 +41,17 @@ final class PageCounts {
      */
     long count(ReadView view, RangeRequest request, long returned, ByteString last) {
         long revision = request.getRevision() > 0 ? request.getRevision() : view.revision();
+        Rest rest = new Rest(revision, next(last), request.getRangeEnd());
+        if (find(rest) instanceof Long following) {
+            return returned + following;
+        }
         Long known = find(new Rest(revision, request.getKey(), request.getRangeEnd()));
         long count = known == null
                 ? returned + RangeReader.count(view, RangeReader.after(request, last))
                 : known;
-        if (last.size() + request.getRangeEnd().size() < KEY_BYTES_MAX) {
-            remember(new Rest(revision, next(last), request.getRangeEnd()), count - returned);
+        if (last.size() + request.getRangeEnd().size() < KEY_BYTES_MAX
+                && !StoredStandby.isFilling(view)) {
+            remember(rest, count - returned);
         }
         return count;
     }

@@ -8,6 +8,7 @@ import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.shared.call.CacheMisses;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,13 +42,16 @@ final class ReadCall<T extends Message> {
 
     /** Begins the read, which is permitted. Never waits for the disk. */
     void begin() {
-        if (read.shape() != Read.Shape.KEY) {
+        CacheMisses misses = call.context().cacheMisses();
+        if (read.shape() != Read.Shape.KEY || !misses.shouldTryMemory()) {
             readIn(Lane.SHORT_READS);
             return;
         }
         try (ReadView view = call.member().store().viewInMemory()) {
             attempt(view, ReaderTurn.none(call));
+            misses.hit();
         } catch (NotInMemoryException onDisk) {
+            misses.miss();
             readIn(Lane.SHORT_READS);
         }
     }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.internal.StandbyRecord;
 import io.jangada.mvcc.ApplyBatch;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
+import io.jangada.server.apply.internal.StoredStandby;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,26 @@ class PageCountsTest {
         assertThat(count(empty, key(2).concat(ZERO), revision, 3, 5)).isEqualTo(7);
         assertThat(count(empty, key(5).concat(ZERO), 0, 3, 8)).isEqualTo(4);
         assertThat(count(empty, key(5).concat(ZERO), revision - 1, 3, 8)).isEqualTo(3);
+    }
+
+    @Test
+    void repeatedPageIsCountedAgainOnlyAtAnotherRevision() {
+        assertThat(count(store, key(0), 0, 3, 2)).isEqualTo(10);
+        assertThat(count(empty, key(0), 0, 3, 2)).isEqualTo(10);
+
+        put(empty, 7);
+        assertThat(count(empty, key(0), 0, 3, 2)).isEqualTo(4);
+    }
+
+    @Test
+    void countOfAHalfFilledStandbyIsNotRemembered() {
+        ApplyBatch batch = empty.beginBatch();
+        batch.putMeta(StoredStandby.NAME,
+                StandbyRecord.newBuilder().setFilledTo(key(1)).build().toByteString());
+        batch.commit();
+
+        assertThat(count(empty, key(0), 0, 3, 2)).isEqualTo(3);
+        assertThat(count(store, key(0), 0, 3, 2)).isEqualTo(10);
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.jangada.api.internal.StandbyRecord;
 import io.jangada.mvcc.CorruptStoreException;
 import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.ReadView;
 
 /** The place of the {@link StandbyRecord} in the store. A cluster that has never taken part in a move has none. Stateless. */
 public final class StoredStandby {
@@ -21,8 +22,17 @@ public final class StoredStandby {
 
     /** The current record of {@code store}. */
     public static StandbyRecord of(MvccStore store) {
+        return decode(store.meta(NAME).orElse(ByteString.EMPTY));
+    }
+
+    /** Whether a snapshot is filling the store. The latest revision of {@code view} may then be incomplete. */
+    public static boolean isFilling(ReadView view) {
+        return !decode(view.meta(NAME).orElse(ByteString.EMPTY)).getFilledTo().isEmpty();
+    }
+
+    private static StandbyRecord decode(ByteString stored) {
         try {
-            return StandbyRecord.parseFrom(store.meta(NAME).orElse(ByteString.EMPTY));
+            return StandbyRecord.parseFrom(stored);
         } catch (InvalidProtocolBufferException malformed) {
             throw new CorruptStoreException("stored record of a standby", malformed);
         }

@@ -9,6 +9,7 @@ import io.grpc.StatusException;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Turn;
+import io.jangada.server.internal.shared.call.CacheMisses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -277,6 +278,11 @@ final class Http2Call<A, B> extends ServedCall<A, B> {
     @Override
     public void replaceMessage(LongAnswer answer) {
         longAnswer = answer;
+    }
+
+    @Override
+    public CacheMisses cacheMisses() {
+        return connection.cacheMisses();
     }
 
     @Override

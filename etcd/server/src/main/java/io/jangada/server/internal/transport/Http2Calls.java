@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.jangada.server.auth.CertificateUser;
+import io.jangada.server.internal.shared.call.CacheMisses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -35,6 +36,7 @@ public final class Http2Calls extends Http2FrameAdapter {
     private final Services services;
     private final int messageBytesMax;
     private final Consumer<Http2Stream> onAnswer;
+    private final CacheMisses cacheMisses = new CacheMisses();
 
     private Http2Calls(ChannelHandlerContext context, Services services, int messageBytesMax,
             Consumer<Http2Stream> onAnswer) {
@@ -134,6 +136,10 @@ public final class Http2Calls extends Http2FrameAdapter {
 
     Attributes attributes() {
         return attributes;
+    }
+
+    CacheMisses cacheMisses() {
+        return cacheMisses;
     }
 
     Services services() {

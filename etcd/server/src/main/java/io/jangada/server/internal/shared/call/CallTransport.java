@@ -10,4 +10,9 @@ public interface CallTransport {
 
     /** Resets the stream. */
     void reset();
+
+    /** The cache misses of the call's connection. By default, each call counts as a new connection. */
+    default CacheMisses cacheMisses() {
+        return new CacheMisses();
+    }
 }

@@ -99,6 +99,11 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
         return new CarryingTask(this, task);
     }
 
+    /** The cache misses of the call's connection. */
+    public CacheMisses cacheMisses() {
+        return transport == null ? new CacheMisses() : transport.cacheMisses();
+    }
+
     /** The caller of the latest request. */
     public Caller caller() {
         return permit.caller();
