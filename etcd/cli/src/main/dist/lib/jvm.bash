@@ -40,10 +40,10 @@ options=(
   -Dio.netty.jfr.enabled=false # Netty's first event would make the JVM initialize Flight Recorder.
   "-Djangada.home=$home" "-Djangada.locale=$locale" "-Djava.library.path=$home/lib/native"
 )
-# For programs that run for long. Shallow inlining gives code that is as fast, and shortens the warm-up: with the JVM's default
-# limits, a new cluster does half as many puts. Do not add AOTCompileEagerly: compiling all recorded methods at the start takes the
-# processors from the first requests.
-server_options=(-XX:MaxInlineLevel=3 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
+# For programs that run for long. Inlining only small methods shortens the warm-up: with the JVM's default limits, a new cluster does half
+# as many puts. At a depth of only 3, even constructors stay calls, and a warm put costs a tenth more.
+# Do not add AOTCompileEagerly: compiling all recorded methods at the start takes the processors from the first requests.
+server_options=(-XX:MaxInlineLevel=9 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
 # The quick compiler inlines less and ends sooner. Methods that only the start needs do not reach the optimizing compiler.
 server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
 # Only the optimizing compiler uses the processor's instructions for AES-GCM, which are 40 times as fast. TLS calls these classes once for
