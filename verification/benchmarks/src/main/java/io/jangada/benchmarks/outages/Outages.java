@@ -42,7 +42,7 @@ public final class Outages implements Callable<Integer> {
     @Option(names = "--jangada", defaultValue = "./jangada", description = "Jangada's program (default: ${DEFAULT-VALUE}).")
     private String jangada = "";
 
-    @Option(names = "--base-port", defaultValue = "23790", description = "The first of 18 ports (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--base-port", defaultValue = "23790", description = "The first of 24 ports (default: ${DEFAULT-VALUE}).")
     private int basePort;
 
     @Spec

@@ -68,6 +68,18 @@ public final class Certificates {
                 .toList();
     }
 
+    Path ca() {
+        return ca;
+    }
+
+    Path certificate() {
+        return certificate;
+    }
+
+    Path key() {
+        return key;
+    }
+
     JdkSslContext client() {
         return client;
     }

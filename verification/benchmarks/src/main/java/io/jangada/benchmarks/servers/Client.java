@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the JSON API of one member. Thread-safe. */
+/** Calls the HTTP API of one member, or of an API server. Thread-safe. */
 public final class Client {
     private static final Pattern LEADS = Pattern
             .compile("\"member_id\":\\s*\"(\\d+)\".*\"leader\":\\s*\"\\1\"", Pattern.DOTALL);
@@ -44,9 +44,20 @@ public final class Client {
         return call("/v3/maintenance/status", "{}").filter(LEADS.asPredicate()).isPresent();
     }
 
+    /** The body of the response, if its status is 200. */
+    Optional<String> get(String path) throws InterruptedException {
+        return send(request(path).build());
+    }
+
     private Optional<String> call(String path, String body) throws InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).timeout(timeout)
-                .POST(HttpRequest.BodyPublishers.ofString(body)).build();
+        return send(request(path).POST(HttpRequest.BodyPublishers.ofString(body)).build());
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(url + path)).timeout(timeout);
+    }
+
+    private Optional<String> send(HttpRequest request) throws InterruptedException {
         try {
             return Optional.of(http.send(request, HttpResponse.BodyHandlers.ofString()))
                     .filter(response -> response.statusCode() == 200).map(HttpResponse::body);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Server processes on loopback, with etcd's default timeouts. Main thread. */
 public final class Cluster implements AutoCloseable {
 
-    /** Each member has a port for clients, one for peers, and one for its relay. */
-    public static final int PORTS_PER_MEMBER = 3;
+    /** Each member has a port for clients, one for peers, one for its relay, and one for HTTP. */
+    public static final int PORTS_PER_MEMBER = 4;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final int PIECE_BYTES_MAX = 48 << 10;
@@ -38,6 +38,7 @@ public final class Cluster implements AutoCloseable {
     private List<Client> clients = List.of();
     private @Nullable Certificates tls;
     private boolean hasHttpPorts;
+    private boolean hasRelays;
     private int generation;
 
     /** A cluster that does not run yet. Its members keep their files and logs in {@code home}. */
@@ -54,7 +55,7 @@ public final class Cluster implements AutoCloseable {
         tls = certificates;
     }
 
-    /** Moves the JSON API to the relays' ports, so the client ports serve only gRPC. Call it first, and add no relays. */
+    /** Moves the JSON API to ports of its own, so the client ports serve only gRPC. Call it first. */
     void separateHttp() {
         hasHttpPorts = true;
     }
@@ -75,15 +76,24 @@ public final class Cluster implements AutoCloseable {
 
     /** Puts relays between the members. Call it before they start. */
     public void addRelays() throws IOException {
+        hasRelays = true;
         for (int member = 0; member < members; member++) {
             relays.add(relay(member));
+        }
+    }
+
+    /** Puts the relays of {@code distance} between the members. Call it before they start, in place of {@link #addRelays}. */
+    void separateBy(Distance distance) throws InterruptedException {
+        hasRelays = true;
+        for (int member = 0; member < members; member++) {
+            distance.relay(relayPort(member), peerPort(member));
         }
     }
 
     private TcpProxy relay(int member) throws IOException {
         TcpProxy.Filter filter = (piece, count) -> !isLossy.test(member)
                 || ThreadLocalRandom.current().nextBoolean();
-        return new TcpProxy(peerPort(member) + 1, peerPort(member),
+        return new TcpProxy(relayPort(member), peerPort(member),
                 connection -> connection.forward(PIECE_BYTES_MAX, filter, filter));
     }
 
@@ -178,14 +188,22 @@ public final class Cluster implements AutoCloseable {
         return clientPort(member) + 1;
     }
 
+    private int relayPort(int member) {
+        return peerPort(member) + 1;
+    }
+
+    List<String> clientUrls() {
+        return IntStream.range(0, members).mapToObj(member -> url(clientPort(member))).toList();
+    }
+
     private MemberUrls urls(int member) {
         return new MemberUrls("m" + member, url(clientPort(member)),
-                url(relays.isEmpty() ? peerPort(member) : relays.get(member).port()),
+                url(hasRelays ? relayPort(member) : peerPort(member)),
                 url(peerPort(member)));
     }
 
     String httpUrl(int member) {
-        return url(hasHttpPorts ? peerPort(member) + 1 : clientPort(member));
+        return url(hasHttpPorts ? relayPort(member) + 1 : clientPort(member));
     }
 
     private String url(int port) {

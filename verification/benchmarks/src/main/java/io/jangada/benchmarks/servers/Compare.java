@@ -26,8 +26,10 @@ import picocli.CommandLine.Spec;
     "Starts a cluster of each server on loopback, gives them the same load in turn, and prints the medians.",
     ""})
 public final class Compare implements Callable<Integer> {
+    /** The name of etcd with a separate port for HTTP. */
+    static final String ETCD_TWO_PORTS = "etcd-two-ports";
     private static final String PLAIN_WORKLOADS = "first:1,put:256,put:1,put:500/s,range:256,serializable:256,txn:64,watch:16,kubernetes:64,new:256";
-    private static final String DEPLOYED_WORKLOADS = "put:256,put:500/s,list:9,keys:9,range:256,update:64";
+    private static final String DEPLOYED_WORKLOADS = "page:9,pagekeys:9,put:256,put:500/s,list:9,keys:9,range:256,update:64,watch:16,put:20/s,idle";
 
     @Option(names = "--deployed", description = "Measures the main table: mutual TLS, deadlines, and keys and values like those of Kubernetes.")
     boolean isDeployed;
@@ -37,19 +39,27 @@ public final class Compare implements Callable<Integer> {
     List<Values> values = List.of();
     @Option(names = "--separate-http", description = "Gives all servers --listen-client-http-urls, so their client ports serve only gRPC.")
     boolean isHttpSeparate;
+    @Option(names = "--round-trips", split = ",", paramLabel = "MS", description = "With --deployed: puts relays between the members, and measures at each of these round-trip times.")
+    List<Integer> roundTripsMillis = new ArrayList<>();
+    @Option(names = "--control-plane", paramLabel = "SECONDS", description = "With --deployed: runs an idle Kubernetes control plane in place of the workloads, and measures after this time. Needs kube-apiserver, kube-controller-manager and kube-scheduler on PATH.")
+    int controlPlaneSeconds;
+    @Option(names = "--await", paramLabel = "PID", description = "With --control-plane: measures only after this process has exited.")
+    List<Long> awaitedPids = new ArrayList<>();
     @Option(names = "--runs", description = "Runs of each workload, with the servers in turn.")
     int runs = 3;
     @Option(names = "--seconds", description = "The length of a run. Default: 5, or 3 with --deployed.")
     private @Nullable Integer seconds;
+    @Option(names = "--light-seconds", description = "With --deployed: the length of a run with a control plane, or with at most 20 requests per second.")
+    int lightSeconds = 15;
     @Option(names = "--warm-up", description = "The least seconds of load before the runs of a workload. Default: 3, or 2 with --deployed.")
     private @Nullable Integer warmUpSeconds;
-    @Option(names = "--settle", description = "The warm-up goes on until the compilers are nearly idle, but not beyond these seconds. With --deployed, all workloads share them.")
+    @Option(names = "--settle", description = "The warm-up goes on until the compilers are nearly idle, but not beyond these seconds. With --deployed, all workloads share them, and page and pagekeys get 0.6 as many before.")
     int settleSeconds = 90;
     @Option(names = "--members", split = ",", defaultValue = "3", description = "The sizes of the clusters.")
     List<Integer> sizes = List.of();
-    @Option(names = "--servers", split = ",", defaultValue = "etcd,jangada", description = "etcd, jangada, or NAME=PROGRAM for another build of Jangada.")
+    @Option(names = "--servers", split = ",", defaultValue = "etcd,jangada", description = "etcd, etcd-two-ports (with --listen-client-http-urls), jangada, or NAME=PROGRAM for another build of Jangada.")
     List<String> servers = List.of();
-    @Option(names = "--workloads", split = ",", description = "OPERATION:CLIENTS or OPERATION:RATE/s; verification/benchmarks/README.md describes the operations. Default: "
+    @Option(names = "--workloads", split = ",", description = "idle, OPERATION:CLIENTS or OPERATION:RATE/s; verification/benchmarks/README.md describes the operations. Default: "
             + PLAIN_WORKLOADS + "; with --deployed: " + DEPLOYED_WORKLOADS)
     private @Nullable List<Workload> workloads;
     @Option(names = "--value-bytes", description = "The size of a value; not for first and kubernetes. Default: 256, or 2048 with --deployed.")
@@ -58,7 +68,7 @@ public final class Compare implements Callable<Integer> {
     Target target = Target.ALL;
     @Option(names = "--dir", defaultValue = "${env:TMPDIR:-/tmp}", description = "Where the data directories are made.")
     Path parent = Path.of("");
-    @Option(names = "--base-port", description = "The first port; each member takes three.")
+    @Option(names = "--base-port", description = "The first port; each member takes four.")
     int basePort = 23_790;
     @Option(names = "--etcd", description = "etcd's program.")
     String etcd = "etcd";
@@ -91,6 +101,9 @@ public final class Compare implements Callable<Integer> {
         checkAtLeast("--seconds", seconds(), 1);
         checkAtLeast("--value-bytes", valueBytes(), 0);
         checkAtLeast("--keys", keys, PodRequests.RANGE_KEYS);
+        checkAtLeast("--light-seconds", lightSeconds, 1);
+        checkAtLeast("--control-plane", controlPlaneSeconds, 0);
+        roundTripsMillis.forEach(millis -> checkAtLeast("--round-trips", millis, 0));
         checkTable();
         sizes.forEach(size -> checkAtLeast("--members", size, 1));
         Map<String, List<String>> programs = new LinkedHashMap<>();
@@ -100,12 +113,12 @@ public final class Compare implements Callable<Integer> {
             for (var program : programs.entrySet()) {
                 out.println(program.getKey() + ": " + version(program.getValue().getFirst()));
             }
-            Path home = Files.createTempDirectory(parent, "jangada-compare");
+            Path home = Files.createTempDirectory(parent.toAbsolutePath(), "jangada-compare");
             Results results = new Results(this, spec.commandLine().getErr());
             results.announce("the members' data and logs are in " + home
                     + ", and stay there after a failure");
             new Comparison(this, programs, home, results).run();
-            out.println("Medians of " + runs + " run(s) of " + seconds() + " s, on "
+            out.println("Medians of " + runs + " run(s), on "
                     + Runtime.getRuntime().availableProcessors() + " cores.");
             results.print(out);
             Directories.remove(home);
@@ -136,6 +149,10 @@ public final class Compare implements Callable<Integer> {
     }
 
     private void checkTable() {
+        if (controlPlaneSeconds > 0 && (workloads != null || !roundTripsMillis.isEmpty())) {
+            throw new CommandLine.ParameterException(spec.commandLine(),
+                    "--control-plane does not work with --workloads or --round-trips");
+        }
         for (Workload workload : workloads()) {
             if (isDeployed ? !workload.operation().isDeployed() : !workload.operation().isPlain()) {
                 throw new CommandLine.ParameterException(spec.commandLine(),
@@ -143,7 +160,8 @@ public final class Compare implements Callable<Integer> {
                                 + (isDeployed ? " does not work with" : " needs") + " --deployed");
             }
         }
-        for (String option : List.of("--keys", "--values")) {
+        for (String option : List.of("--keys", "--values", "--round-trips", "--control-plane",
+                "--light-seconds")) {
             if (!isDeployed && spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new CommandLine.ParameterException(spec.commandLine(),
                         option + " needs --deployed");
@@ -163,10 +181,11 @@ public final class Compare implements Callable<Integer> {
             return List.of(server.split("=", 2)[1], "server");
         }
         return switch (server) {
-            case "etcd" -> List.of(etcd);
+            case "etcd", ETCD_TWO_PORTS -> List.of(etcd);
             case "jangada" -> List.of(jangada, "server");
             default -> throw new CommandLine.ParameterException(spec.commandLine(),
-                    "--servers " + server + " is not etcd, jangada or NAME=PROGRAM");
+                    "--servers " + server
+                            + " is not etcd, etcd-two-ports, jangada or NAME=PROGRAM");
         };
     }
 

@@ -62,7 +62,7 @@ final class Comparison {
     private void compareFirstSeconds(int members) throws IOException, InterruptedException {
         for (int run = 1; run <= options.runs; run++) {
             for (var program : programs.entrySet()) {
-                try (Cluster cluster = cluster(program.getValue(), members, 0)) {
+                try (Cluster cluster = cluster(program, members, 0)) {
                     cluster.startAll();
                     results.addRun(new Results.Row(members, "first-5-s:1", program.getKey()), run,
                             jsonPuts(cluster, 5));
@@ -81,22 +81,26 @@ final class Comparison {
     private void compareWarm(int members, List<Workload> workloads)
             throws IOException, InterruptedException {
         Map<String, Cluster> clusters = new LinkedHashMap<>();
-        try {
+        try (Distance distance = new Distance()) {
+            Certificates tls = options.isDeployed ? new Certificates(home) : null;
             for (var program : programs.entrySet()) {
-                Cluster cluster = cluster(program.getValue(), members, clusters.size());
+                Cluster cluster = cluster(program, members, clusters.size());
                 clusters.put(program.getKey(), cluster);
+                if (tls != null) {
+                    cluster.useTls(tls);
+                }
+                if (!options.roundTripsMillis.isEmpty()) {
+                    cluster.separateBy(distance);
+                }
                 cluster.startAll();
             }
-            if (options.isDeployed) {
-                new DeployedComparison(options, members, results).run(clusters, loops.next());
-                return;
-            }
-            for (Workload workload : workloads) {
-                List<Side> sides = new ArrayList<>();
-                clusters.forEach((server, cluster) -> sides
-                        .add(new Side(new Results.Row(members, workload.text(), server), cluster,
-                                Traffic.of(workload.operation(), options.valueBytes()))));
-                compare(sides, workload);
+            if (tls == null) {
+                comparePlain(clusters, members, workloads);
+            } else if (options.controlPlaneSeconds > 0) {
+                new ControlPlaneComparison(options, clusters, results).run(home, tls);
+            } else {
+                new DeployedComparison(options, members, results, distance).run(clusters,
+                        loops.next());
             }
         } finally {
             for (Cluster cluster : clusters.values()) {
@@ -105,17 +109,25 @@ final class Comparison {
         }
     }
 
-    private Cluster cluster(List<String> program, int members, int number)
+    private void comparePlain(Map<String, Cluster> clusters, int members, List<Workload> workloads)
             throws IOException, InterruptedException {
+        for (Workload workload : workloads) {
+            List<Side> sides = new ArrayList<>();
+            clusters.forEach((server, cluster) -> sides
+                    .add(new Side(new Results.Row(members, workload.text(), server), cluster,
+                            Traffic.of(workload.operation(), options.valueBytes()))));
+            compare(sides, workload);
+        }
+    }
+
+    private Cluster cluster(Map.Entry<String, List<String>> program, int members, int number)
+            throws IOException {
         Path directory = Files.createTempDirectory(home, "cluster");
         Cluster cluster = new Cluster(
-                Stream.of(program, FLAGS, options.flags).flatMap(List::stream).toList(),
+                Stream.of(program.getValue(), FLAGS, options.flags).flatMap(List::stream).toList(),
                 directory, options.basePort + number * members * Cluster.PORTS_PER_MEMBER, members,
                 1);
-        if (options.isDeployed) {
-            cluster.useTls(new Certificates(directory));
-        }
-        if (options.isHttpSeparate) {
+        if (options.isHttpSeparate || program.getKey().equals(Compare.ETCD_TWO_PORTS)) {
             cluster.separateHttp();
         }
         return cluster;
@@ -156,9 +168,7 @@ final class Comparison {
         List<Connection> connections = options.target.connect(side.cluster, loops.next());
         try (Load load = new Load(loops.next(), connections, side.traffic)) {
             Meter meter = new Meter(side.cluster.processes());
-            Tally tally = load.run(workload, seconds);
-            meter.awaitRest();
-            return meter.sample(tally);
+            return meter.sampleAtRest(load.run(workload, seconds));
         } finally {
             connections.forEach(Connection::close);
         }

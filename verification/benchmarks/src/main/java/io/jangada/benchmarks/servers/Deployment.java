@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** A running cluster with pods, and the lasting connections of its clients. Any failed request throws. Main thread. */
+/** A running cluster with pods, and the lasting connections of its clients. Any failed request throws. For one thread at a time. */
 final class Deployment implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
@@ -17,10 +17,11 @@ final class Deployment implements AutoCloseable {
     private final Cluster cluster;
     private final EventLoop loop;
     private final Compare options;
-    private final Pods pods;
-    private final List<Connection> connections;
     private final SplittableRandom random = new SplittableRandom(1);
     private final Map<Values, StorageCost> storageCosts = new EnumMap<>(Values.class);
+    private Pods pods = new Pods(0);
+    private List<Integer> targets = List.of();
+    private List<Connection> connections = List.of();
 
     /** The CPU time of RocksDB's threads, and the writes that caused it. */
     private record StorageCost(long micros, long writes) {
@@ -29,23 +30,20 @@ final class Deployment implements AutoCloseable {
         }
     }
 
-    Deployment(String server, Cluster cluster, EventLoop loop, Compare options)
-            throws IOException, InterruptedException {
+    Deployment(String server, Cluster cluster, EventLoop loop, Compare options) {
         this.server = server;
         this.cluster = cluster;
         this.loop = loop;
         this.options = options;
-        pods = new Pods(options.keys);
-        connections = options.target.connect(cluster, loop);
-        loop.execute(() -> connections.forEach(connection -> connection.useDeadline(DEADLINE)));
     }
 
     String server() {
         return server;
     }
 
-    /** Creates all pods. A store that grows merges less than a full one, so {@link #charge} ignores these writes. */
-    void create(Values values) throws IOException, InterruptedException {
+    /** Grows the store to {@code podCount} pods. A store that grows merges less than a full one, so {@link #charge} ignores these writes. */
+    void create(int podCount, Values values) throws IOException, InterruptedException {
+        pods = new Pods(podCount);
         fill(values);
     }
 
@@ -62,21 +60,34 @@ final class Deployment implements AutoCloseable {
 
     private Sample repeat(String name, Traffic traffic, int count)
             throws IOException, InterruptedException {
-        try (Load load = new Load(loop, connections, traffic)) {
+        try (Load load = new Load(loop, connections(), traffic)) {
             Meter meter = new Meter(cluster.processes());
-            return finish(name, meter, load.repeat(count));
+            return meter.sampleAtRest(checked(name, load.repeat(count)));
         }
     }
 
     Sample run(Workload workload, Values values, int seconds)
             throws IOException, InterruptedException {
-        try (Load load = new Load(loop, connections,
+        try (Load load = new Load(loop, connections(),
                 requests(values).traffic(workload.operation()))) {
             Meter meter = new Meter(cluster.processes());
-            Sample sample = finish(workload.text(), meter, load.run(workload, seconds));
+            Tally tally = checked(workload.text(), load.run(workload, seconds));
+            Sample sample = workload.isLight() ? meter.sample(tally) : meter.sampleAtRest(tally);
             addStorageCost(values, sample, writes(workload) ? sample.tally().answers() : 0);
             return sample;
         }
+    }
+
+    /* The clients of the leader follow it after an election. */
+    private List<Connection> connections() throws IOException, InterruptedException {
+        List<Integer> current = options.target.members(cluster);
+        if (!current.equals(targets)) {
+            close();
+            targets = current;
+            connections = options.target.connect(cluster, loop);
+            connections.forEach(connection -> loop.execute(() -> connection.useDeadline(DEADLINE)));
+        }
+        return connections;
     }
 
     /**
@@ -85,7 +96,7 @@ final class Deployment implements AutoCloseable {
      */
     Sample charge(Workload workload, Values values, Sample sample) {
         StorageCost cost = storageCosts.get(values);
-        if (cost == null || !writes(workload)) {
+        if (cost == null || !writes(workload) || workload.isLight()) {
             return sample;
         }
         return new Sample(sample.tally(),
@@ -96,6 +107,7 @@ final class Deployment implements AutoCloseable {
 
     private static boolean writes(Workload workload) {
         return workload.operation() == Workload.Operation.PUT
+                || workload.operation() == Workload.Operation.WATCH
                 || workload.operation() == Workload.Operation.UPDATE;
     }
 
@@ -108,14 +120,13 @@ final class Deployment implements AutoCloseable {
         return new PodRequests(pods, values, options.valueBytes(), random.split());
     }
 
-    private Sample finish(String name, Meter meter, Tally tally)
+    private Tally checked(String name, Tally tally)
             throws IOException, InterruptedException {
         if (tally.errors() > 0) {
             throw new IOException(server + " had " + tally.errors() + " error(s) in " + name + ": "
                     + loop.submit(this::failure).sync().getNow());
         }
-        meter.awaitRest();
-        return meter.sample(tally);
+        return tally;
     }
 
     private String failure() {

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/** One stretch of a workload. The main thread calls its methods; all counts belong to the event loop. */
+/** One stretch of a workload. One thread calls its methods; all counts belong to the event loop. */
 final class Load implements AutoCloseable {
     private static final int PRELOAD_CLIENTS = 256;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -87,6 +87,9 @@ final class Load implements AutoCloseable {
 
     /** Opens the watches, and then sends requests for {@code seconds}. */
     Tally run(Workload workload, int seconds) throws IOException, InterruptedException {
+        if (workload.equals(Workload.IDLE)) {
+            return Tally.idle(seconds);
+        }
         start(workload);
         TimeUnit.SECONDS.sleep(seconds);
         return stop();

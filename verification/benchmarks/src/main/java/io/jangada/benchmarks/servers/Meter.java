@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Measures what the members of one cluster use, from its creation on. Main thread. */
+/** Measures what the members of one cluster use, from its creation on. For one thread at a time. */
 final class Meter {
     /** A cluster rests below this share of a processor. */
     private static final double RESTING_SHARE = 0.15;
@@ -24,30 +24,34 @@ final class Meter {
         before = ProcessorTime.of(members);
     }
 
-    /** Waits for the work that the members have put off, such as merges and compactions. It belongs to the load that caused it. */
-    void awaitRest() throws IOException, InterruptedException {
-        int steps = 1;
-        while (during(REST_STEP).micros() > RESTING_SHARE * TimeUnit.MICROSECONDS.convert(REST_STEP)
-                && steps < REST_STEPS_MAX) {
-            steps++;
+    /** Includes the work that the members have put off, such as merges and compactions. Excludes the last step, in which they rested. */
+    Sample sampleAtRest(Tally tally) throws IOException, InterruptedException {
+        ProcessorTime end = ProcessorTime.of(members);
+        for (int step = 0; step < REST_STEPS_MAX; step++) {
+            Thread.sleep(REST_STEP);
+            ProcessorTime next = ProcessorTime.of(members);
+            if (next.since(end).micros() <= RESTING_SHARE
+                    * TimeUnit.MICROSECONDS.convert(REST_STEP)) {
+                break;
+            }
+            end = next;
         }
-    }
-
-    private ProcessorTime during(Duration time) throws IOException, InterruptedException {
-        ProcessorTime start = ProcessorTime.of(members);
-        Thread.sleep(time);
-        return ProcessorTime.of(members).since(start);
+        return sample(tally, end);
     }
 
     /** What the members have used so far, for the load of {@code tally}. */
     Sample sample(Tally tally) throws IOException {
+        return sample(tally, ProcessorTime.of(members));
+    }
+
+    private Sample sample(Tally tally, ProcessorTime end) throws IOException {
         long residentKib = 0;
         for (ProcessHandle member : members) {
             residentKib += Files.readAllLines(Path.of("/proc/" + member.pid() + "/status")).stream()
                     .filter(line -> line.startsWith("VmRSS:"))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
         }
-        return new Sample(tally, ProcessorTime.of(members).since(before),
+        return new Sample(tally, end.since(before),
                 generator().since(generatorBefore), residentKib << 10);
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 /** Requests of one kind, for random keys. Belongs to the event loop. */
 final class PlainTraffic implements Traffic {
     private static final int KEYS = 10_000;
-    private static final int WATCHERS = 100;
+    static final int WATCHERS = 100;
     private static final int READ_PERCENT = 90;
 
     private final Workload.Operation operation;
@@ -36,7 +36,8 @@ final class PlainTraffic implements Traffic {
         return switch (operation) {
             case RANGE, SERIALIZABLE, TXN, MIXED ->
                 IntStream.range(0, KEYS).mapToObj(number -> put(key(number))).toList();
-            case FIRST, PUT, NEW, WATCH, KUBERNETES, LIST, KEYS, UPDATE -> List.of();
+            case FIRST, PUT, NEW, WATCH, KUBERNETES, LIST, KEYS, UPDATE, PAGE, PAGEKEYS ->
+                List.of();
         };
     }
 
@@ -69,7 +70,7 @@ final class PlainTraffic implements Traffic {
 
     private boolean reads() {
         return switch (operation) {
-            case RANGE, SERIALIZABLE, LIST, KEYS -> true;
+            case RANGE, SERIALIZABLE, LIST, KEYS, PAGE, PAGEKEYS -> true;
             case MIXED -> random.nextInt(100) < READ_PERCENT;
             case FIRST, PUT, NEW, TXN, WATCH, KUBERNETES, UPDATE -> false;
         };

@@ -66,9 +66,20 @@ final class PodRequests {
                 (connection, done) -> read(RangeRequest.newBuilder().setLimit(PAGE_KEYS)
                         .setKeysOnly(operation == Workload.Operation.KEYS), RANGE_KEYS, connection,
                         done);
-            case FIRST, NEW, SERIALIZABLE, TXN, WATCH, MIXED, KUBERNETES ->
+            case PAGE, PAGEKEYS -> firstPages(operation);
+            case WATCH -> new WatchedPuts();
+            case FIRST, NEW, SERIALIZABLE, TXN, MIXED, KUBERNETES ->
                 throw new IllegalArgumentException(operation.text() + " has no requests for pods");
         };
+    }
+
+    private Traffic firstPages(Workload.Operation operation) {
+        RangeRequest request = RangeRequest.newBuilder().setKey(PodKeys.PREFIX)
+                .setRangeEnd(PodKeys.END).setLimit(PAGE_KEYS)
+                .setKeysOnly(operation == Workload.Operation.PAGEKEYS).build();
+        return (connection, done) -> connection.call(KVGrpc.getRangeMethod(), request,
+                checked(RangeResponse.parser(), done,
+                        response -> pods.check(request, 0, pods.count(), response)));
     }
 
     /** The number of requests in which {@link #fill} writes all pods. */
@@ -155,6 +166,20 @@ final class PodRequests {
                 done.ended(isOk && isChecked);
             }
         };
+    }
+
+    /** Puts with many watchers of all pods. */
+    private final class WatchedPuts implements Traffic {
+        @Override
+        public List<WatchCreateRequest> watches() {
+            return Collections.nCopies(PlainTraffic.WATCHERS, WatchCreateRequest.newBuilder()
+                    .setKey(PodKeys.PREFIX).setRangeEnd(PodKeys.END).build());
+        }
+
+        @Override
+        public void send(Connection connection, Connection.Listener done) {
+            put(connection, done);
+        }
     }
 
     /** Compare-and-put with watchers. No two open updates have the same pod, so each comparison must succeed. */

@@ -14,20 +14,24 @@ import java.util.stream.Stream;
 /**
  * The processor time of some processes, from Linux's {@code /proc}. Immutable.
  *
- * @param micros of all threads, also those that have ended; in steps of 10 ms for each process
+ * @param micros of all threads, also those that have ended
  * @param threads the living threads, by their ID
  */
-record ProcessorTime(long micros, Map<String, OfThread> threads) {
+public record ProcessorTime(long micros, Map<String, OfThread> threads) {
 
     static final String COMPILERS = "compilers";
     /** RocksDB names its threads by their pools: rocksdb:high flushes, and rocksdb:low merges. */
     private static final String STORAGE = "rocksdb";
+    /** Linux rounds a process's user time and system time down to 10 ms each. */
+    private static final long ROUNDING_MICROS = 20_000;
+    /** The compilers are nearly idle below this share of the CPU time. */
+    static final double COMPILING_SHARE = 0.04;
 
     /** The time of a thread, and the name that it shares with the threads that do the same work. */
-    record OfThread(String kind, long micros) {}
+    public record OfThread(long pid, String kind, long micros) {}
 
     /** The time of {@code processes} since their starts. */
-    static ProcessorTime of(List<ProcessHandle> processes) throws IOException {
+    public static ProcessorTime of(List<ProcessHandle> processes) throws IOException {
         long micros = 0;
         Map<String, OfThread> threads = new HashMap<>();
         for (ProcessHandle process : processes) {
@@ -35,7 +39,7 @@ record ProcessorTime(long micros, Map<String, OfThread> threads) {
                     .orElseThrow(
                             () -> new IOException("the process " + process.pid() + " has ended")));
             try (Stream<Path> tasks = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
-                tasks.forEach(task -> read(task)
+                tasks.forEach(task -> read(process.pid(), task)
                         .ifPresent(thread -> threads.put(task.getFileName().toString(), thread)));
             }
         }
@@ -43,9 +47,10 @@ record ProcessorTime(long micros, Map<String, OfThread> threads) {
     }
 
     /* The first field of schedstat has the nanoseconds on a processor. */
-    private static Optional<OfThread> read(Path task) {
+    private static Optional<OfThread> read(long pid, Path task) {
         try {
-            return Optional.of(new OfThread(kind(Files.readString(task.resolve("comm")).strip()),
+            return Optional.of(new OfThread(pid,
+                    kind(Files.readString(task.resolve("comm")).strip()),
                     Long.parseLong(Files.readString(task.resolve("schedstat")).split(" ", 2)[0])
                             / 1_000));
         } catch (IOException ended) {
@@ -60,11 +65,41 @@ record ProcessorTime(long micros, Map<String, OfThread> threads) {
                 : name.replaceFirst("([-#]m?[0-9a-f]*)+$", "");
     }
 
-    ProcessorTime since(ProcessorTime before) {
+    /** The threads' clocks count nanoseconds. If a thread has exited, only the coarse clock of its process still includes its time. */
+    public ProcessorTime since(ProcessorTime before) {
         Map<String, OfThread> spent = new HashMap<>(threads);
         before.threads.forEach((id, then) -> spent.computeIfPresent(id,
-                (ignored, now) -> new OfThread(now.kind, now.micros - then.micros)));
-        return new ProcessorTime(micros - before.micros, Map.copyOf(spent));
+                (ignored, now) -> new OfThread(now.pid, now.kind, now.micros - then.micros)));
+        long coarse = micros - before.micros;
+        long exact = spent.values().stream().mapToLong(OfThread::micros).sum();
+        boolean hasAllThreads = threads.keySet().containsAll(before.threads.keySet())
+                && coarse - exact < ROUNDING_MICROS * pids().size();
+        return new ProcessorTime(hasAllThreads ? exact : Math.max(exact, coarse),
+                Map.copyOf(spent));
+    }
+
+    /** The share of JIT compilation, from 0 to 1. */
+    public double compilerShare() {
+        return (double) micros(COMPILERS) / Math.max(1, micros);
+    }
+
+    /** Whether the compilers were nearly idle. */
+    public boolean isWarm() {
+        return compilerShare() <= COMPILING_SHARE;
+    }
+
+    /** The time of the living threads of each process. */
+    List<ProcessorTime> byProcess() {
+        return pids().stream().map(pid -> {
+            Map<String, OfThread> own = new HashMap<>(threads);
+            own.values().removeIf(thread -> thread.pid != pid);
+            return new ProcessorTime(own.values().stream().mapToLong(OfThread::micros).sum(),
+                    Map.copyOf(own));
+        }).toList();
+    }
+
+    private List<Long> pids() {
+        return threads.values().stream().map(OfThread::pid).distinct().toList();
     }
 
     /** The time of the threads of one kind. */
@@ -79,11 +114,13 @@ record ProcessorTime(long micros, Map<String, OfThread> threads) {
                 .sum();
     }
 
-    /** This time, with another value for {@link #storageMicros}. */
+    /** This time, with another value for {@link #storageMicros}, which the processes share equally. */
     ProcessorTime withStorageMicros(long value) {
         Map<String, OfThread> changed = new HashMap<>(threads);
         changed.values().removeIf(thread -> thread.kind.startsWith(STORAGE));
-        changed.put(STORAGE, new OfThread(STORAGE, value));
+        List<Long> pids = pids();
+        pids.forEach(
+                pid -> changed.put(STORAGE + pid, new OfThread(pid, STORAGE, value / pids.size())));
         return new ProcessorTime(micros - storageMicros() + value, Map.copyOf(changed));
     }
 

@@ -6,15 +6,19 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects and logs samples, and prints their medians as Markdown tables. Main thread. */
@@ -24,6 +28,8 @@ final class Results {
 
     private final Map<Row, List<Sample>> runs = new LinkedHashMap<>();
     private final Map<Row, List<Sample>> warmUps = new LinkedHashMap<>();
+    private final Set<Row> projected = new LinkedHashSet<>();
+    private final List<String> notes = new ArrayList<>();
     private final long beginNanos = System.nanoTime();
     private final Compare options;
     private final PrintWriter progress;
@@ -63,15 +69,40 @@ final class Results {
         warmUps.computeIfAbsent(row, ignored -> new ArrayList<>()).add(sample);
     }
 
+    /** Adds {@code row} to the table of the {@link Projection}. Its load must saturate the machine. */
+    void project(Row row) {
+        projected.add(row);
+    }
+
+    void addNote(String sentence) {
+        notes.add(sentence);
+    }
+
     void print(PrintWriter out) {
-        if (options.isDeployed) {
-            printShares(out);
+        List<String> servers = runs.keySet().stream().map(Row::server).distinct().toList();
+        out.println("CPU time is for all members, per request; in idle rows, per second.");
+        notes.forEach(out::println);
+        printShares(out, servers);
+        if (servers.indexOf(Compare.ETCD_TWO_PORTS) > 0) {
+            printShares(out,
+                    servers.subList(servers.indexOf(Compare.ETCD_TWO_PORTS), servers.size()));
+        }
+        printSideBySide(out, servers);
+        if (!projected.isEmpty()) {
+            printProjection(out);
         }
         printHead(out, "per second", "p50 ms", "p99 ms", "processor µs",
                 "share of the first server's", "generator µs", "MiB", "errors");
         runs.keySet().forEach(row -> printRun(out, row));
         printHead(out, "processor µs by thread");
         runs.keySet().forEach(row -> out.println(row.cells() + " " + threads(row) + " |"));
+        if (!warmUps.isEmpty()) {
+            printWarmUps(out);
+        }
+        out.flush();
+    }
+
+    private void printWarmUps(PrintWriter out) {
         printHead(out, "warm-up s", "its processor s", "of these, the compilers",
                 "warm at its end");
         warmUps.forEach((row, steps) -> out.printf(Locale.ROOT, "%s %.0f | %.1f | %.1f | %s |%n",
@@ -80,37 +111,70 @@ final class Results {
                 steps.stream().mapToLong(step -> step.members().micros(ProcessorTime.COMPILERS))
                         .sum() / 1e6,
                 isWarm(steps.getLast()) ? "yes" : "no"));
-        out.flush();
     }
 
     private boolean isWarm(Sample step) {
-        return options.isDeployed ? step.areMembersWarm() : step.isWarm();
+        return options.isDeployed ? step.members().isWarm() : step.isWarm();
     }
 
-    private void printShares(PrintWriter out) {
-        List<String> servers = runs.keySet().stream().map(Row::server).distinct().toList();
+    private void printShares(PrintWriter out, List<String> servers) {
         out.print("\n| members | workload | " + servers.getFirst() + ", CPU µs |");
         servers.stream().skip(1).forEach(server -> out.print(" " + server + ", share (range) |"));
         out.println("\n|--:|---|" + "--:|".repeat(servers.size()));
-        runs.keySet().stream().filter(row -> row.server.equals(servers.getFirst()))
-                .forEach(first -> {
-                    out.printf(Locale.ROOT, "| %d | %s | %.0f |", first.members, first.workload,
-                            median(first, Sample::microsPerAnswer));
-                    runs.keySet().stream().filter(first::isBeside).skip(1)
-                            .forEach(row -> printShare(out, row, first));
-                    out.println();
-                });
+        for (Row first : rowsOf(servers.getFirst())) {
+            out.printf(Locale.ROOT, "| %d | %s | %.0f |", first.members, first.workload,
+                    median(first, Sample::microsPerAnswer));
+            for (String server : servers.subList(1, servers.size())) {
+                Row row = new Row(first.members, first.workload, server);
+                out.print(" " + Medians.ratio(samples(row).toList(), samples(first).toList(),
+                        Sample::microsPerAnswer) + " |");
+            }
+            out.println();
+        }
     }
 
-    /** Prints the ratio of the medians, and the lowest and highest ratio of two runs with the same number. */
-    private void printShare(PrintWriter out, Row row, Row first) {
-        double[] micros = samples(row).mapToDouble(Sample::microsPerAnswer).toArray();
-        double[] firstMicros = samples(first).mapToDouble(Sample::microsPerAnswer).toArray();
-        DoubleSummaryStatistics shares = IntStream.range(0, micros.length)
-                .mapToDouble(run -> micros[run] / firstMicros[run]).summaryStatistics();
-        out.printf(Locale.ROOT, " %.2f (%.2f to %.2f) |",
-                median(row, Sample::microsPerAnswer) / median(first, Sample::microsPerAnswer),
-                shares.getMin(), shares.getMax());
+    private void printSideBySide(PrintWriter out, List<String> servers) {
+        out.println("\nEach cell has " + String.join("/", servers) + ".");
+        out.println(
+                "\n| members | workload | requests/s | p50, ms | p99, ms | RAM per member, MiB | JIT share, percent |");
+        out.println("|--:|---|--:|--:|--:|--:|--:|");
+        for (Row first : rowsOf(servers.getFirst())) {
+            out.println("| " + first.members + " | " + first.workload + " |"
+                    + cell(first, "%,.0f", Sample::perSecond)
+                    + cell(first, "%.1f", sample -> sample.millis(50))
+                    + cell(first, "%.1f", sample -> sample.millis(99))
+                    + cell(first, "%.0f", sample -> sample.residentMib() / first.members)
+                    + cell(first, "%.0f", sample -> 100 * sample.members().compilerShare()));
+        }
+    }
+
+    private String cell(Row first, String format, ToDoubleFunction<Sample> figure) {
+        return runs.keySet().stream().filter(first::isBeside)
+                .map(row -> String.format(Locale.ROOT, format, median(row, figure)))
+                .collect(Collectors.joining("/", " ", " |"));
+    }
+
+    private void printProjection(PrintWriter out) {
+        out.println(
+                "\nA projection from CPU time. For etcd, it assumes that all work spreads over the cores.");
+        printHead(out, "busiest member, CPU µs", "requests/s that saturate a single thread",
+                "requests/s with " + Projection.CORES + " cores per member");
+        projected.forEach(row -> out.printf(Locale.ROOT, "%s %.0f | %s | %s |%n", row.cells(),
+                median(row, Projection::busiestMemberMicros),
+                medianLimit(row, Projection::singleThread), medianLimit(row, Projection::overall)));
+    }
+
+    private String medianLimit(Row row, Function<Sample, Optional<Projection.Limit>> limit) {
+        return samples(row).map(limit).flatMap(Optional::stream)
+                .sorted(Comparator.comparingDouble(Projection.Limit::perSecond))
+                .skip((options.runs - 1) / 2).findFirst()
+                .map(median -> String.format(Locale.ROOT, "%,.0f (%s)", median.perSecond(),
+                        median.name()))
+                .orElse("");
+    }
+
+    private List<Row> rowsOf(String server) {
+        return runs.keySet().stream().filter(row -> row.server.equals(server)).toList();
     }
 
     private static void printHead(PrintWriter out, String... columns) {
@@ -145,8 +209,7 @@ final class Results {
     }
 
     private double median(Row row, ToDoubleFunction<Sample> figure) {
-        double[] sorted = samples(row).mapToDouble(figure).sorted().toArray();
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+        return Medians.of(samples(row).toList(), figure);
     }
 
     private Stream<Sample> samples(Row row) {

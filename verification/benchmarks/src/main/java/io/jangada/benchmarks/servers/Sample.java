@@ -12,19 +12,11 @@ import java.util.Locale;
  */
 record Sample(Tally tally, ProcessorTime members, ProcessorTime generator, long residentBytes) {
 
-    /** The compilers are nearly idle below this share of the processor time. */
-    private static final double COMPILING_SHARE = 0.04;
-
     /** Whether the compilers of the members and of the generator were nearly idle. */
     boolean isWarm() {
         return members.micros(ProcessorTime.COMPILERS)
-                + generator.micros(ProcessorTime.COMPILERS) < COMPILING_SHARE
+                + generator.micros(ProcessorTime.COMPILERS) < ProcessorTime.COMPILING_SHARE
                         * (members.micros() + generator.micros());
-    }
-
-    /** Whether the compilers of the members were nearly idle. */
-    boolean areMembersWarm() {
-        return members.micros(ProcessorTime.COMPILERS) <= COMPILING_SHARE * members.micros();
     }
 
     double perSecond() {
@@ -35,8 +27,9 @@ record Sample(Tally tally, ProcessorTime members, ProcessorTime generator, long 
         return tally.latencyMicros().getValueAtPercentile(percentile) / 1e3;
     }
 
+    /** Without requests, the result is per second. */
     double perAnswer(long micros) {
-        return (double) micros / Math.max(1, tally.answers());
+        return micros / (tally.isIdle() ? tally.seconds() : Math.max(1, tally.answers()));
     }
 
     double microsPerAnswer() {

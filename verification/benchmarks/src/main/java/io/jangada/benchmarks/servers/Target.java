@@ -13,13 +13,18 @@ enum Target {
 
     private static final int CONNECTIONS_PER_MEMBER = 3;
 
-    /** Opens connections to these members in turn. The caller closes them. */
-    List<Connection> connect(Cluster cluster, EventLoop loop)
-            throws IOException, InterruptedException {
-        List<Integer> members = switch (this) {
+    /** The numbers of these members. */
+    List<Integer> members(Cluster cluster) throws IOException, InterruptedException {
+        return switch (this) {
             case ALL -> IntStream.range(0, cluster.clients().size()).boxed().toList();
             case LEADER -> List.of(cluster.leader());
         };
+    }
+
+    /** Opens connections to these members in turn. The caller closes them. */
+    List<Connection> connect(Cluster cluster, EventLoop loop)
+            throws IOException, InterruptedException {
+        List<Integer> members = members(cluster);
         List<Connection> connections = new ArrayList<>();
         for (int i = 0; i < CONNECTIONS_PER_MEMBER * members.size(); i++) {
             connections.add(cluster.connect(loop, members.get(i % members.size())));

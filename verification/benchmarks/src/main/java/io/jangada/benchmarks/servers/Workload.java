@@ -14,18 +14,26 @@ import picocli.CommandLine.TypeConversionException;
  */
 record Workload(Operation operation, int count, boolean isRate) {
 
+    /** No requests at all. */
+    static final Workload IDLE = new Workload(Operation.PUT, 0, true);
+    /** Up to this rate, the members' periodic work is a large part of their CPU time. */
+    static final int LIGHT_RATE_MAX = 20;
     private static final Pattern TEXT = Pattern.compile("([a-z]+):([1-9]\\d{0,5})(/s)?");
 
     /** The kinds of requests; the README of the benchmarks describes them. */
     enum Operation {
-        FIRST, PUT, NEW, RANGE, SERIALIZABLE, TXN, WATCH, MIXED, KUBERNETES, LIST, KEYS, UPDATE;
+        FIRST, PUT, NEW, RANGE, SERIALIZABLE, TXN, WATCH, MIXED, KUBERNETES, LIST, KEYS, UPDATE, PAGE, PAGEKEYS;
 
         boolean isDeployed() {
-            return this == PUT || this == RANGE || !isPlain();
+            return this == PUT || this == RANGE || this == WATCH || !isPlain();
         }
 
         boolean isPlain() {
-            return this != LIST && this != KEYS && this != UPDATE;
+            return this != LIST && this != KEYS && this != UPDATE && !needsSmallStore();
+        }
+
+        boolean needsSmallStore() {
+            return this == PAGE || this == PAGEKEYS;
         }
 
         String text() {
@@ -33,8 +41,11 @@ record Workload(Operation operation, int count, boolean isRate) {
         }
     }
 
-    /** Reads a text such as {@code put:256} or {@code put:500/s}. */
+    /** Reads a text such as {@code idle}, {@code put:256} or {@code put:500/s}. */
     static Workload parse(String text) {
+        if (text.equals(IDLE.text())) {
+            return IDLE;
+        }
         Matcher parts = TEXT.matcher(text);
         for (Operation operation : Operation.values()) {
             if (parts.matches() && operation.text().equals(parts.group(1))) {
@@ -43,11 +54,15 @@ record Workload(Operation operation, int count, boolean isRate) {
             }
         }
         throw new TypeConversionException(text
-                + " is not OPERATION:CLIENTS or OPERATION:RATE/s, with a number from 1 to 999999 and one of "
+                + " is not idle, OPERATION:CLIENTS or OPERATION:RATE/s, with a number from 1 to 999999 and one of "
                 + Stream.of(Operation.values()).map(Operation::text).toList());
     }
 
+    boolean isLight() {
+        return isRate && count <= LIGHT_RATE_MAX;
+    }
+
     String text() {
-        return operation.text() + ":" + count + (isRate ? "/s" : "");
+        return equals(IDLE) ? "idle" : operation.text() + ":" + count + (isRate ? "/s" : "");
     }
 }

@@ -39,10 +39,12 @@ class ComparisonTest {
     @Tag("thorough")
     @Test
     void deployedListsReturnWhatUpdatesWrote(@TempDir Path folder) {
-        assertThat(compareDeployed(folder, "--workloads=update:4,list:2")).as("%s", output)
+        assertThat(compareDeployed(folder, "--workloads=update:4,list:2,page:2,idle"))
+                .as("%s", output)
                 .isZero();
         assertThat(output.toString())
-                .containsPattern("(?m)^\\| 1 \\| list:2 objects \\| \\d+ \\|$");
+                .containsPattern("(?m)^\\| 1 \\| list:2 objects \\| \\d+ \\|$")
+                .contains("| page:2 objects |", "| idle objects |");
         assertThat(folder).isEmptyDirectory();
     }
 
@@ -57,12 +59,21 @@ class ComparisonTest {
     @Test
     void meanStorageCostReplacesTheMeasuredOne() {
         ProcessorTime charged = new ProcessorTime(100,
-                Map.of("1", new ProcessorTime.OfThread("apply", 70),
-                        "2", new ProcessorTime.OfThread("rocksdb:low", 20), "3",
-                        new ProcessorTime.OfThread("rocksdb:high", 10)))
+                Map.of("1", new ProcessorTime.OfThread(1, "apply", 70),
+                        "2", new ProcessorTime.OfThread(1, "rocksdb:low", 20), "3",
+                        new ProcessorTime.OfThread(1, "rocksdb:high", 10)))
                 .withStorageMicros(50);
         assertThat(charged.micros()).isEqualTo(120);
         assertThat(charged.storageMicros()).isEqualTo(50);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 10000, 1200", "1, 0, 1200", "1, 50000, 50000", "2, 10000, 10000"})
+    void coarseClockCountsOnlyIfAThreadHasExited(String threadId, long coarseMicros, long micros) {
+        var before = new ProcessorTime(0, Map.of("1", new ProcessorTime.OfThread(1, "apply", 34)));
+        var after = new ProcessorTime(coarseMicros,
+                Map.of(threadId, new ProcessorTime.OfThread(1, "apply", 1_234)));
+        assertThat(after.since(before).micros()).isEqualTo(micros);
     }
 
     @ParameterizedTest
@@ -70,6 +81,9 @@ class ComparisonTest {
         "--runs=0, --runs 0 is below 1", "--servers=x, --servers x is not",
         "--workloads=list:1, list:1 needs --deployed", "--values=random, --values needs --deployed",
         "--deployed --workloads=new:1, new:1 does not work with --deployed",
+        "--round-trips=2, --round-trips needs --deployed",
+        "--deployed --round-trips=-1, --round-trips -1 is below 0",
+        "--deployed --control-plane=1 --workloads=idle, --control-plane does not work with",
         "--deployed --keys=549, --keys 549 is below 550"})
     void badOptionIsNamed(String option, String message) {
         assertThat(compare(option.split(" "))).isEqualTo(2);
@@ -88,7 +102,7 @@ class ComparisonTest {
         assumeInstalled("etcd");
         assumeInstalled("openssl");
         return compare("--deployed", "--servers=etcd", "--members=1", "--keys=550",
-                "--values=objects", "--runs=1", "--seconds=1",
+                "--values=objects", "--light-seconds=1", "--runs=1", "--seconds=1",
                 "--warm-up=0", "--settle=0", "--dir=" + folder, option);
     }
 
