@@ -30,6 +30,8 @@ public final class Large implements Callable<Integer> {
     List<String> servers = List.of();
     @Option(names = "--steps", split = ",", description = "The steps to run. Without fill, the run uses the store that an earlier run left in --dir.")
     Set<Step> steps = EnumSet.allOf(Step.class);
+    @Option(names = "--alternate-gets", description = "In place of the steps: measures gets from the stores of an earlier run, with the servers in turn, with and without the memory limit.")
+    boolean alternatesGets;
     @Option(names = "--values", description = "random or objects.")
     Values values = Values.RANDOM;
     @Option(names = "--requests", description = "The number of puts or gets in a measurement, and in its warm-up.")
@@ -44,7 +46,7 @@ public final class Large implements Callable<Integer> {
     Path parent = Path.of("");
     @Option(names = "--delete", description = "Deletes a server's directory if all its steps have passed.")
     boolean deletes;
-    @Option(names = "--base-port", description = "The first port; each member takes three. Keep it when you use a store again.")
+    @Option(names = "--base-port", description = "The first port; each server takes 24. Keep it, and the order of --servers, when you use a store again.")
     int basePort = 23_890;
     @Option(names = "--etcd", description = "etcd's program; etcdctl and etcdutl must be beside it.")
     String etcd = "etcd";
@@ -71,10 +73,12 @@ public final class Large implements Callable<Integer> {
         require("--members", membersMax, 2, Members.COUNT_MAX);
         require("--memory-mib", (double) memoryMib, 192, 1 << 20);
         Report report = new Report(spec.commandLine().getOut());
-        for (Server server : servers.stream().map(this::server).toList()) {
-            report.begin(server.name());
+        List<Server> all = servers.stream().map(this::server).toList();
+        for (List<Server> together : alternatesGets
+                ? List.of(all)
+                : all.stream().map(List::of).toList()) {
             try {
-                run(server, report);
+                run(together, report);
             } catch (IOException failed) {
                 report.failed("run", failed);
             }
@@ -83,18 +87,34 @@ public final class Large implements Callable<Integer> {
         return report.failureCount() == 0 ? 0 : 1;
     }
 
-    private void run(Server server, Report report) throws IOException, InterruptedException {
-        Path home = Files
-                .createDirectories(parent.toAbsolutePath().resolve("large-" + server.name()));
+    private void run(List<Server> together, Report report)
+            throws IOException, InterruptedException {
         int failuresBefore = report.failureCount();
-        try (Members members = new Members(this, server, home, report)) {
-            new Trial(this, members, report).run();
-        }
-        if (deletes && report.failureCount() == failuresBefore) {
-            Directories.remove(home);
+        if (alternatesGets) {
+            new AlternatingGets(this, report).run(together);
         } else {
-            report.say("the store and the logs stay in " + home);
+            try (Members members = members(together.getFirst(), report)) {
+                new Trial(this, members, report).run();
+            }
         }
+        for (Server server : together) {
+            report.turnTo(server.name());
+            if (deletes && report.failureCount() == failuresBefore) {
+                Directories.remove(home(server));
+            } else {
+                report.say("the store and the logs stay in " + home(server));
+            }
+        }
+    }
+
+    /** Turns the report to {@code server}. The caller closes the result. */
+    Members members(Server server, Report report) throws IOException, InterruptedException {
+        report.turnTo(server.name());
+        return new Members(this, server, Files.createDirectories(home(server)), report);
+    }
+
+    private Path home(Server server) {
+        return parent.toAbsolutePath().resolve("large-" + server.name());
     }
 
     int keyCount() {
@@ -103,13 +123,14 @@ public final class Large implements Callable<Integer> {
     }
 
     private Server server(String text) {
+        int port = basePort + servers.indexOf(text) * Members.PORT_COUNT;
         String[] parts = text.split("=", 2);
         if (parts.length == 2 && parts[0].matches("[\\w.-]+")) {
-            return new Server(parts[0], parts[1]);
+            return new Server(parts[0], parts[1], port);
         }
         return switch (text) {
-            case "etcd" -> new Server(text, etcd);
-            case "jangada" -> new Server(text, jangada);
+            case "etcd" -> new Server(text, etcd, port);
+            case "jangada" -> new Server(text, jangada, port);
             default -> throw new ParameterException(spec.commandLine(),
                     "--servers has " + text + ", which is not etcd, jangada or NAME=PROGRAM");
         };

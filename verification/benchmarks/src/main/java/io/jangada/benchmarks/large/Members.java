@@ -29,6 +29,7 @@ final class Members implements AutoCloseable {
     static final int COUNT_MAX = 5;
     /** The only member of the cluster that is restored from a backup. */
     static final int RESTORED = COUNT_MAX;
+    static final int PORT_COUNT = (RESTORED + 1) * Cluster.PORTS_PER_MEMBER;
     /** Ends a step that hangs. */
     static final Duration PATIENCE = Duration.ofHours(2);
     static final Duration PAUSE = Duration.ofMillis(100);
@@ -99,6 +100,24 @@ final class Members implements AutoCloseable {
     void restore() throws IOException, InterruptedException {
         runTool("restore", List.of(wrapper(RESTORED), server.restore(backup()),
                 urls(RESTORED).restoreFlags(dataDir(RESTORED), initialCluster(RESTORED))));
+    }
+
+    /** Drops the stopped first member's files from the page cache. Linux charges a page to the cgroup that has read it first. */
+    void evictStore() throws IOException, InterruptedException {
+        runTool("evict", List.of(List.of("find", dataDir(FIRST).toString(), "-type", "f", "-exec",
+                "dd", "if={}", "iflag=nocache", "count=0", ";")));
+    }
+
+    /** Reads the first member's files, except for its log, into the page cache that its memory limit allows. */
+    void cacheStore() throws IOException, InterruptedException {
+        // The member may delete a file meanwhile, so the status does not count.
+        awaitExit(launch("cache", List.of(wrapper(FIRST), List.of("sh", "-c",
+                "find \"$0\" -name wal -prune -o -type f -exec cat {} + >/dev/null",
+                dataDir(FIRST).toString()))));
+    }
+
+    MemoryLimits limits() {
+        return limits;
     }
 
     /** Shuts {@code member} down with SIGTERM. */
@@ -221,7 +240,7 @@ final class Members implements AutoCloseable {
     }
 
     private int clientPort(int member) {
-        return options.basePort + member * Cluster.PORTS_PER_MEMBER;
+        return server.basePort() + member * Cluster.PORTS_PER_MEMBER;
     }
 
     private static String url(int port) {

@@ -16,6 +16,7 @@ final class MemoryLimits implements AutoCloseable {
     private final Report report;
     private final Map<String, List<String>> wrappers = new HashMap<>();
     private final List<Path> groups = new ArrayList<>();
+    private final List<Path> limitFiles = new ArrayList<>();
 
     MemoryLimits(long limitMib, Report report) {
         this.limitMib = limitMib;
@@ -32,12 +33,14 @@ final class MemoryLimits implements AutoCloseable {
             Path group = Files.createTempDirectory(ownGroup(), "jangada-large-");
             groups.add(group);
             boolean isV2 = Files.exists(group.resolve("cgroup.controllers"));
-            Files.writeString(group.resolve(isV2 ? "memory.max" : "memory.limit_in_bytes"),
+            Path limitFile = Files.writeString(
+                    group.resolve(isV2 ? "memory.max" : "memory.limit_in_bytes"),
                     limitMib + "M");
             Path swap = group.resolve(isV2 ? "memory.swap.max" : "memory.swappiness");
             if (Files.exists(swap)) {
                 Files.writeString(swap, "0");
             }
+            limitFiles.add(limitFile);
             report.say(member + " runs in a cgroup of " + limitMib + " MiB");
             return List.of("sh", "-c", "echo $$ >\"$0/cgroup.procs\" && exec \"$@\"",
                     group.toString());
@@ -46,6 +49,19 @@ final class MemoryLimits implements AutoCloseable {
             return List.of("env", "JANGADA_JAVA_OPTS=-XX:MaxRAM=" + limitMib + "m "
                     + System.getenv().getOrDefault("JANGADA_JAVA_OPTS", ""));
         }
+    }
+
+    /** Whether a member has a cgroup. */
+    boolean isInForce() {
+        return !limitFiles.isEmpty();
+    }
+
+    /** Lets the running members use all RAM as page cache. They keep the sizes of their heaps and caches. */
+    void lift() throws IOException {
+        for (Path file : limitFiles) {
+            Files.writeString(file, file.endsWith("memory.max") ? "max" : "-1");
+        }
+        limitFiles.clear();
     }
 
     /* Each line has a number, the controllers and a path. The line of cgroup v2 names no controllers (cgroups(7)). */

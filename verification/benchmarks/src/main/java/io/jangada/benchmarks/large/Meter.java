@@ -85,6 +85,11 @@ final class Meter {
                 + members.pids().map(pid -> ticks(pid, UTIME_FIELD)).sum()) / TICKS_PER_SECOND;
     }
 
+    /** The bytes that the running members have read from the disk. */
+    long readBytes() {
+        return members.pids().map(pid -> figure(pid, "io", "read_bytes:")).sum();
+    }
+
     private long writtenBytes() {
         return LongStream.concat(LongStream.of(ProcessHandle.current().pid()), members.pids())
                 .map(pid -> figure(pid, "io", "write_bytes:")).sum();

@@ -18,19 +18,23 @@ final class Report {
     private final PrintWriter out;
     private final List<String> servers = new ArrayList<>();
     private final Map<String, Map<String, String>> rows = new LinkedHashMap<>();
+    private String server = "";
     private int failureCount;
 
     Report(PrintWriter out) {
         this.out = out;
     }
 
-    /** Begins the column of {@code server}. */
-    void begin(String server) {
-        servers.add(server);
+    /** Turns to the column of {@code name}, and adds it if it is new. */
+    void turnTo(String name) {
+        server = name;
+        if (!servers.contains(name)) {
+            servers.add(name);
+        }
     }
 
     void say(String text) {
-        out.println(servers.getLast() + ": " + text);
+        out.println(server + ": " + text);
         out.flush();
     }
 
@@ -38,8 +42,8 @@ final class Report {
         add(row, number(value));
     }
 
-    private void add(String row, String cell) {
-        rows.computeIfAbsent(row, ignored -> new HashMap<>()).put(servers.getLast(), cell);
+    void add(String row, String cell) {
+        rows.computeIfAbsent(row, ignored -> new HashMap<>()).put(server, cell);
         say("  " + row + ": " + cell);
     }
 
@@ -63,7 +67,7 @@ final class Report {
         out.println("\n| | " + String.join(" | ", servers) + " |");
         out.println("|---|" + "--:|".repeat(servers.size()));
         rows.forEach((row, cells) -> out
-                .println(servers.stream().map(server -> cells.getOrDefault(server, ""))
+                .println(servers.stream().map(name -> cells.getOrDefault(name, ""))
                         .collect(Collectors.joining(" | ", "| " + row + " | ", " |"))));
         out.flush();
     }

@@ -4,8 +4,8 @@ package io.jangada.benchmarks.large;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The command lines of etcd, or of a build of Jangada. */
-record Server(String name, String program) {
+/** The command lines of etcd, or of a build of Jangada, and the first port of its members. */
+record Server(String name, String program, int basePort) {
     boolean isEtcd() {
         return name.equals("etcd");
     }

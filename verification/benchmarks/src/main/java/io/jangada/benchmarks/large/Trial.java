@@ -26,7 +26,7 @@ final class Trial {
     private static final int FILL_PARTS = 10;
     /** An interrupted fill may have gaps among its last transactions. */
     private static final int REFILLED_TRANSACTIONS = 100;
-    private static final int CLIENTS = 64;
+    static final int CLIENTS = 64;
     private static final int PAGE_CLIENTS = 2;
     private static final int REQUESTS_PER_PAGE = 100;
     private static final Duration PAGES_TIME_MAX = Duration.ofSeconds(10);
@@ -62,7 +62,7 @@ final class Trial {
             copies.removeAll();
             try (Calls first = members.connect(Members.FIRST)) {
                 if (step != Step.FILL) {
-                    requireFilled(first);
+                    requireFilled(first, options);
                 }
                 meter.settle();
                 run(step, first);
@@ -111,7 +111,7 @@ final class Trial {
                         + TimeUnit.NANOSECONDS.toMillis(totals.latencyNanosMax()) + " ms");
             }
         });
-        requireFilled(first);
+        requireFilled(first, options);
         report.addTimes(name, cost);
         report.add("bytes written for each byte put",
                 (double) cost.writtenBytes() / count / Requests.FILL_KEYS / Requests.VALUE_BYTES);
@@ -190,7 +190,7 @@ final class Trial {
         }));
     }
 
-    private void requireFilled(Calls first) throws IOException, InterruptedException {
+    static void requireFilled(Calls first, Large options) throws IOException, InterruptedException {
         long count = count(first);
         if (count != options.keyCount()) {
             throw new IOException("the store has " + count + " keys, but --gigabytes means "
