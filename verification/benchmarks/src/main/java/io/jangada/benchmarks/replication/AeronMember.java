@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.replication;
 
+import java.util.concurrent.TimeUnit;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
@@ -48,6 +49,8 @@ final class AeronMember implements AutoCloseable {
     private static final String ARCHIVE_IPC = "aeron:ipc?term-length=64k";
     private static final String CLIENT_IPC = "aeron:ipc?term-length=16m";
     private static final int FILE_SYNC_LEVEL = 1;
+    /* On a busy machine, a new leader may need more than the default of 5 s to accept a client. */
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(30);
     /* The defaults, 1,408 bytes and 128 KiB, suit any network but limit the throughput. */
     private static final int MTU_BYTES = 8 << 10;
     private static final int WINDOW_BYTES_MAX = 2 << 20;
@@ -164,6 +167,7 @@ final class AeronMember implements AutoCloseable {
     AeronCluster.Context connect() {
         return new AeronCluster.Context()
                 .aeronDirectoryName(driver.mediaDriver().aeronDirectoryName())
+                .messageTimeoutNs(CONNECT_NANOS)
                 .ingressChannel(CLIENT_IPC)
                 .egressChannel(CLIENT_IPC);
     }
