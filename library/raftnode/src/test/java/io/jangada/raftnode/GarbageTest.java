@@ -15,12 +15,15 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +46,8 @@ class GarbageTest {
     private int unproposedCount;
     private int appliedCount;
     private int appendCount;
+    /** The batch size that each loop has last heard, by its name. */
+    private final Map<String, Integer> batchCounts = new HashMap<>();
     /** The bytes that the hub allocates to encode messages. TCP encodes them outside the heap. */
     private long encodedBytes;
 
@@ -64,7 +69,7 @@ class GarbageTest {
             hosts.add(RaftHost.builder(7, id, directory.resolve("member" + id))
                     .wal(new WalConfig(1 << 20, 1 << 14, 1 << 18))
                     .network(hub.join(id, wires))
-                    .loops(new LendingLoops(loops))
+                    .loops(new LendingLoops(loops, batchCounts))
                     .random(new SplittableRandom(id))
                     .open());
             nodes.add(hosts.getLast().start(config, new MemoryStateMachine<>(new NoState())));
@@ -117,6 +122,27 @@ class GarbageTest {
         assertThat(appendCount).as("300, 256 and 44 proposals, two followers").isEqualTo(6);
     }
 
+    /** A real loop lets callers run it until it hears of a batch of 8. */
+    @Test
+    void proposalsThatPileUpOneByOneCountAsALargeBatch() {
+        String nodeLoop = "raft-node-" + leader.status().leader();
+        hosts.stream().filter(host -> host.memberId() != leader.status().leader()).toList()
+                .forEach(follower -> await(follower.closeAsync()::isDone));
+
+        proposeOneByOne(31);
+        assertThat(batchCounts.get(nodeLoop)).isLessThan(8);
+        proposeOneByOne(1);
+        assertThat(batchCounts.get(nodeLoop)).isEqualTo(8);
+    }
+
+    private void proposeOneByOne(int count) {
+        for (int i = 0; i < count; i++) {
+            long before = leader.status().last().index();
+            CompletableFuture<?> unusedEnd = leader.propose(COMMAND);
+            await(() -> leader.status().last().index() > before);
+        }
+    }
+
     /** Makes {@code count} proposals. After the first ones, each result's callback makes the next. */
     private void replicate(int inFlight, int count) {
         unproposedCount = count;
@@ -163,10 +189,12 @@ class GarbageTest {
     }
 
     /** Like real loops while they sleep, these let an apply loop run their tasks in place. */
-    private record LendingLoops(VirtualEventLoops loops) implements EventLoops {
+    private record LendingLoops(VirtualEventLoops loops,
+            Map<String, Integer> batchCounts) implements EventLoops {
         @Override
         public EventLoop loop(String name, Consumer<Throwable> failed) {
-            return new LendingLoop(loops, loops.loop(name, failed));
+            return new LendingLoop(loops, loops.loop(name, failed),
+                    count -> batchCounts.put(name, count));
         }
 
         @Override
@@ -180,7 +208,13 @@ class GarbageTest {
         }
     }
 
-    private record LendingLoop(VirtualEventLoops loops, EventLoop loop) implements EventLoop {
+    private record LendingLoop(VirtualEventLoops loops, EventLoop loop,
+            IntConsumer batches) implements EventLoop {
+        @Override
+        public void dealtWith(int count) {
+            batches.accept(count);
+        }
+
         @Override
         public void executeInPlace(Runnable task) {
             if (loops.current().startsWith("apply-")) {

@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, CoreView {
+    /** About the number of batches that a busy group has in flight: one each to send, to save, to apply and to answer. */
+    private static final int BATCHES_IN_FLIGHT = 4;
+
     private final OpenHost host;
     private final RunningNode<?> parts;
     private final LogListeners logListeners = new LogListeners();
@@ -125,7 +128,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
                 parts.snapshots.accepted(append.snapshot().id());
             }
             parts.log.submit(append.withResponses(voteRequests));
-            host.nodeLoop.dealtWith(append.entries().size());
+            reportLoad(append.entries().size());
         });
         ready.storageApply().ifPresent(apply -> {
             parts.storage.applying(apply.entries());
@@ -138,6 +141,17 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             parts.timeline.readIndexKnown(read.context(), read.index());
             parts.reads.indexKnown(read);
         });
+    }
+
+    /*
+     * After a small batch, the node loop lets callers run it (ADR 12). A thread that does so cannot propose meanwhile, so its next batch has
+     * one entry again, however many proposals it has to make. The pending proposals show that load.
+     */
+    private void reportLoad(int entryCount) {
+        if (entryCount > 0) {
+            host.nodeLoop
+                    .dealtWith(Math.max(entryCount, parts.proposals.count() / BATCHES_IN_FLIGHT));
+        }
     }
 
     void perform(GroupEffect effect) {
