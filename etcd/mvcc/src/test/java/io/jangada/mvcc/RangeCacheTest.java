@@ -41,6 +41,18 @@ final class RangeCacheTest {
     }
 
     @Test
+    void overlappingListsAddUp() {
+        assertThat(readsRows("a")).isTrue();
+        try (ReadView view = store.view()) {
+            assertThat(view.page(KeyRange.ALL, RangeOptions.LATEST.limitedTo(1), Long.MAX_VALUE)
+                    .hasMore()).isTrue();
+        }
+
+        assertThat(readsRows("a")).isFalse();
+        assertThat(values("a")).containsExactly("one", "three");
+    }
+
+    @Test
     void listShowsNewAndChangedKeys() {
         assertThat(values("a")).containsExactly("one", "three");
         put(store, "a2", "two");
