@@ -57,7 +57,8 @@ final class RangeCache {
             return;
         }
         for (Batch.Row row : batch.log(Table.CURRENT)) {
-            if (containing(row.key()) instanceof CachedRange changed) {
+            CachedRange changed = containing(row.key());
+            if (changed != null) {
                 remove(changed);
             }
         }
@@ -89,7 +90,7 @@ final class RangeCache {
         long foundBytes = 0;
         boolean isFull = false;
         ByteString from = range.key();
-        while (use(from, options) instanceof CachedRange cached) {
+        for (CachedRange cached = use(from, options); cached != null; cached = use(from, options)) {
             for (KeyValue next : cached.within(from, range.end())) {
                 if (isFull) {
                     return new RangePage(found, true);
@@ -146,7 +147,8 @@ final class RangeCache {
     }
 
     private void splitAt(ByteString key) {
-        if (containing(key) instanceof CachedRange whole && !whole.from().equals(key)) {
+        CachedRange whole = containing(key);
+        if (whole != null && !whole.from().equals(key)) {
             remove(whole);
             add(whole.part(whole.from(), key));
             add(whole.part(key, whole.to()));

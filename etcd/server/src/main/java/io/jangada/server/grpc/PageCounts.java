@@ -42,7 +42,8 @@ final class PageCounts {
     long count(ReadView view, RangeRequest request, long returned, ByteString last) {
         long revision = request.getRevision() > 0 ? request.getRevision() : view.revision();
         Rest rest = new Rest(revision, next(last), request.getRangeEnd());
-        if (find(rest) instanceof Long following) {
+        Long following = find(rest);
+        if (following != null) {
             return returned + following;
         }
         Long known = find(new Rest(revision, request.getKey(), request.getRangeEnd()));
