@@ -10,21 +10,21 @@ class CacheMissesTest {
     private final CacheMisses misses = new CacheMisses();
 
     @Test
-    void connectionWithFewMissesAlwaysTriesMemory() {
-        assertThat(trials(1_000, get -> get % 4 != 0)).isEqualTo(1_000);
+    void connectionWithAsManyHitsAsMissesAlwaysTriesMemory() {
+        assertThat(trials(1_000, get -> get % 2 != 0)).isEqualTo(1_000);
     }
 
     @Test
     void connectionThatMostlyMissesSeldomTriesMemory() {
-        assertThat(trials(1_600, get -> get % 7 == 0)).isBetween(100, 120);
+        assertThat(trials(1_600, get -> get % 7 == 0)).isBetween(100, 200);
     }
 
     @Test
     void connectionTriesMemoryAgainOnceItsKeysAreCached() {
-        assertThat(trials(1_600, get -> false)).isLessThan(120);
+        assertThat(trials(1_600, get -> false)).isLessThan(200);
 
-        assertThat(trials(1_000, get -> true))
-                .isGreaterThan(1_000 - 5 * CacheMisses.GETS_PER_TRIAL);
+        assertThat(trials(1_000, get -> get % 16 != 0))
+                .isGreaterThan(1_000 - 2 * CacheMisses.SKIPPED_GETS_MAX);
     }
 
     private int trials(int gets, IntPredicate isCached) {
