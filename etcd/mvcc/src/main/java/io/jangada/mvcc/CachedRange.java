@@ -25,7 +25,13 @@ record CachedRange(ByteString from, ByteString to, long revision, Content conten
     /** Copies the bounds, which may be slices of a large request. */
     static CachedRange of(ByteString from, ByteString to, long revision, Content content,
             List<KeyValue> keyValues) {
-        long bytes = (long) RANGE_OBJECTS_BYTES + from.size() + to.size();
+        return new CachedRange(copy(from), copy(to), revision, content, List.copyOf(keyValues),
+                heapBytes(keyValues) + from.size() + to.size());
+    }
+
+    /** An estimate of the memory of a range with {@code keyValues}, without its bounds. */
+    static long heapBytes(List<KeyValue> keyValues) {
+        long bytes = RANGE_OBJECTS_BYTES;
         for (KeyValue next : keyValues) {
             int keyBytes = next.key().size();
             int valueBytes = next.value().size();
@@ -34,8 +40,7 @@ record CachedRange(ByteString from, ByteString to, long revision, Content conten
                 bytes += (long) VALUE_OBJECTS_BYTES + keyBytes + valueBytes;
             }
         }
-        return new CachedRange(copy(from), copy(to), revision, content, List.copyOf(keyValues),
-                bytes);
+        return bytes;
     }
 
     private static ByteString copy(ByteString bytes) {

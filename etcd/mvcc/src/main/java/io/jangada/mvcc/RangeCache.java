@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ final class RangeCache {
     private final SequencedMap<ByteString, CachedRange> byUse = new LinkedHashMap<>();
     private long latestRevision;
     private long bytes;
+    /** May be negative. If a range had to wait for its whole size, smaller ones would always come first. */
     private long admissibleBytes;
 
     /** An empty cache of up to {@code bytesMax} of heap, for a store at {@code revision}. */
@@ -80,6 +82,7 @@ final class RangeCache {
             maybeAdd(CachedRange.of(range.key(), end, revision, options.content(),
                     page.keyValues()));
         }
+        countRead(CachedRange.heapBytes(page.keyValues()));
         return page;
     }
 
@@ -118,41 +121,49 @@ final class RangeCache {
             return null;
         }
         byUse.putLast(cached.from(), cached);
-        countRead(cached);
+
         return cached;
     }
 
-    private void countRead(CachedRange read) {
-        admissibleBytes = Math.min(bytesMax,
-                admissibleBytes + read.heapBytes() / READ_BYTES_PER_ADMITTED);
+    private synchronized void countRead(long readBytes) {
+        admissibleBytes = Math.min(bytesMax, admissibleBytes + readBytes / READ_BYTES_PER_ADMITTED);
     }
 
     private synchronized void maybeAdd(CachedRange read) {
-        countRead(read);
-        if (read.revision() != latestRevision || read.heapBytes() > admissibleBytes) {
+        if (read.revision() != latestRevision || admissibleBytes <= 0
+                || read.heapBytes() > bytesMax) {
             return;
         }
-        long bytesBefore = bytes;
-        splitAt(read.from());
-        splitAt(read.to());
-        var replaced = read.to().isEmpty()
-                ? byStart.tailMap(read.from())
-                : byStart.subMap(read.from(), read.to());
-        List.copyOf(replaced.values()).forEach(this::remove);
-        add(read);
-        admissibleBytes -= Math.max(0, bytes - bytesBefore);
+        fillGaps(read);
         while (bytes > bytesMax) {
             remove(byUse.firstEntry().getValue());
         }
     }
 
-    private void splitAt(ByteString key) {
-        CachedRange whole = containing(key);
-        if (whole != null && !whole.from().equals(key)) {
-            remove(whole);
-            add(whole.part(whole.from(), key));
-            add(whole.part(key, whole.to()));
+    /** Adds the parts of {@code read} that are not cached yet. Ranges without values give way to one with values. */
+    private void fillGaps(CachedRange read) {
+        ByteString from = read.from();
+        for (CachedRange cached : overlapping(read)) {
+            if (!cached.has(read.content())) {
+                remove(cached);
+                continue;
+            }
+            if (ByteOrder.compare(from, cached.from()) < 0) {
+                add(read.part(from, cached.from()));
+            }
+            if (cached.reaches(read.to())) {
+                return;
+            }
+            from = cached.to();
         }
+        add(read.part(from, read.to()));
+    }
+
+    private List<CachedRange> overlapping(CachedRange read) {
+        ByteString from = Objects.requireNonNullElse(containing(read.from()), read).from();
+        return List.copyOf(
+                (read.to().isEmpty() ? byStart.tailMap(from) : byStart.subMap(from, read.to()))
+                        .values());
     }
 
     private @Nullable CachedRange containing(ByteString key) {
@@ -166,6 +177,7 @@ final class RangeCache {
         byStart.put(range.from(), range);
         byUse.put(range.from(), range);
         bytes += range.heapBytes();
+        admissibleBytes -= range.heapBytes();
     }
 
     private void remove(CachedRange range) {

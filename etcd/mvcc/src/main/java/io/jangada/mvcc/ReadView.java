@@ -167,7 +167,7 @@ public final class ReadView implements AutoCloseable {
      * {@code compactRevision}. The rows that were compacted since must still exist. Reads the whole
      * history, so do not call it on an event loop.
      *
-     * @param revision the current compact revision
+     * @param revision the revision of the compaction that followed {@code compactRevision}
      */
     public KvHash hashKvBefore(long revision, long compactRevision) {
         return HistoryHash.of(reads, revision, compactRevision);

@@ -71,10 +71,8 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         }
         if (range.isSingle()) {
             presentAt(range.key(), at).ifPresent(found::add);
-        } else if (at == revision) {
-            scanCurrent(range, found);
         } else {
-            scanBack(range, at, found);
+            scan(range, at, found);
         }
         return found;
     }
@@ -162,9 +160,11 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         }
     }
 
-    /** Whether {@code range} had any key at {@code atRevision}, which must be readable. */
+    /** Whether {@code range} had any key at {@code atRevision}, which may be compacted if its rows still exist. */
     boolean hasKeys(KeyRange range, long atRevision) {
-        return collect(range, new RangeOptions(atRevision, 0, Content.COUNT), 0).hasMore();
+        PageBuilder found = new PageBuilder(RangeOptions.LATEST.returning(Content.COUNT), 0);
+        scan(range, atRevision, found);
+        return found.hasMore();
     }
 
     /**
@@ -259,6 +259,14 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
             }
         }
         return found;
+    }
+
+    private void scan(KeyRange range, long at, PageBuilder found) {
+        if (at == revision) {
+            scanCurrent(range, found);
+        } else {
+            scanBack(range, at, found);
+        }
     }
 
     private void scanCurrent(KeyRange range, PageBuilder found) {

@@ -23,6 +23,22 @@ final class HistoryHashTest {
     private final MvccStore store = MvccStore.open(new MemoryBackend());
 
     @Test
+    void firstOfTwoCompactionsKeepsItsHash() {
+        try (MvccStore twice = MvccStore.open(new MemoryBackend())) {
+            StoreContract.put(twice, "a", "1");
+            StoreContract.put(twice, "a", "2");
+            try (ReadView before = twice.view()) {
+                StoreContract.compact(twice, 2);
+                StoreContract.compact(twice, 3);
+
+                try (ReadView after = twice.view()) {
+                    assertThat(after.hashKvBefore(2, -1)).isEqualTo(before.hashKv(2));
+                }
+            }
+        }
+    }
+
+    @Test
     void coversTheRowsThatEtcdWouldHave() {
         fill();
         assertThat(hash(0)).isEqualTo(crc(PUT_AT_2 + PUT_AT_3 + DELETE_AT_4 + PUT_AT_5));

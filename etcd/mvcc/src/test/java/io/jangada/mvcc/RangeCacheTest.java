@@ -122,14 +122,37 @@ final class RangeCacheTest {
 
     @Test
     void fullCacheAdmitsSlowlyAndDropsTheLeastRecentlyUsedRange() {
-        List.of("x", "y", "z").forEach(key -> put(store, key, "v".repeat(CACHE_BYTES * 2 / 5)));
-        assertThat(Stream.of("x", "y", "x").map(this::readsRows)).containsExactly(true, true,
-                false);
+        List.of("w", "x", "y", "z")
+                .forEach(key -> put(store, key, "v".repeat(CACHE_BYTES * 2 / 5)));
+        assertThat(Stream.of("w", "x", "y", "x").map(this::readsRows)).containsExactly(true, true,
+                true, false);
 
         long misses = Stream.generate(() -> "z").limit(100).filter(this::readsRows).count();
 
         assertThat(misses).isBetween(10L, (long) RangeCache.READ_BYTES_PER_ADMITTED);
         assertThat(Stream.of("x", "y").map(this::readsRows)).containsExactly(false, true);
+    }
+
+    @Test
+    void smallChangingRangeLeavesRoomForALargerOne() {
+        put(store, "large", "v".repeat(CACHE_BYTES / 10));
+        for (int i = 0; i < 300; i++) {
+            put(store, "a2", "v" + i);
+            assertThat(values("a")).hasSize(3);
+            assertThat(values(i < 200 ? "a1" : "large")).hasSize(1);
+        }
+
+        assertThat(readsRows("large")).isFalse();
+    }
+
+    @Test
+    void listWithoutValuesKeepsTheCachedValues() {
+        assertThat(readsRows("a1")).isTrue();
+        try (ReadView view = store.view()) {
+            assertThat(values(view, "a", RangeOptions.LATEST.returning(Content.KEYS))).hasSize(2);
+        }
+
+        assertThat(readsRows("a1")).isFalse();
     }
 
     private boolean readsRows(String prefix) {
