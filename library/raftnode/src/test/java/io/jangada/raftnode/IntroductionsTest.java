@@ -161,6 +161,41 @@ class IntroductionsTest {
     }
 
     @Test
+    void memberAsksTenTimesASecondAndThenReportsOnceASecond() {
+        listener.messages.clear();
+        run(Duration.ofSeconds(1));
+        assertThat(listener.messages).hasSize(10);
+
+        answer(Run.NONE, false);
+        run(PATIENCE);
+        listener.messages.clear();
+        run(Duration.ofSeconds(10));
+        assertThat(listener.messages).hasSize(10);
+    }
+
+    @Test
+    void idleMemberReportsANewTermWithinASecond() {
+        answer(Run.NONE, false);
+        run(Duration.ofMinutes(1));
+
+        two.send(1, new Message.Heartbeat(2, 1, 7, 0, 0));
+        run(Duration.ofSeconds(1));
+
+        assertThat(lastReport().about(1).durable().term()).isEqualTo(7);
+    }
+
+    @Test
+    void idleMemberReportsItsLossWithinATick() {
+        answer(Run.NONE, false);
+        run(Duration.ofMinutes(1));
+
+        two.sendNote(1, reply(FIRST, false, 1));
+        run(Duration.ofMillis(100));
+
+        assertThat(lastReport().losses()).containsOnlyKeys(1L);
+    }
+
+    @Test
     void memberAsksUntilItGetsAnAnswer() {
         assertThat(listener.messages).isNotEmpty().allSatisfy(message -> assertThat(message)
                 .isInstanceOfSatisfying(Introduction.class,

@@ -34,6 +34,11 @@ final class GroupFilter {
     }
 
     boolean isEmpty() {
-        return stream().findFirst().isEmpty();
+        for (Recovery group : matches.values()) {
+            if (condition.test(group)) {
+                return false;
+            }
+        }
+        return true;
     }
 }

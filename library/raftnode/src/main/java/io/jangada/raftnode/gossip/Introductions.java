@@ -197,8 +197,10 @@ public final class Introductions {
         List<HostPort> addresses = groups.isEmpty()
                 ? List.of()
                 : peers.book().ownClaim();
-        GroupSet fullDisks = GroupSet.of(full.stream().limit(GroupSet.COUNT_MAX + 1)
-                .map(Recovery::id).collect(Collectors.toSet()));
+        GroupSet fullDisks = full.isEmpty()
+                ? GroupSet.NONE
+                : GroupSet.of(full.stream().limit(GroupSet.COUNT_MAX + 1)
+                        .map(Recovery::id).collect(Collectors.toSet()));
         peers.send(peer,
                 new Introduction(report, addresses, versions.own(), fullDisks, clocks.ownMillis(),
                         skips.ownFor(peer), lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(),

@@ -44,6 +44,9 @@ final class PeerSkips {
     Skips ownFor(long peer) {
         Introduction last = peers.introduction(peer);
         Skips ofPeer = last == null ? Skips.NONE : last.skips();
+        if (skipping.isEmpty() && ofPeer.isEmpty()) {
+            return Skips.NONE;
+        }
         Map<Long, Set<EntryId>> skipped = skipping.stream().limit(Skips.GROUPS_MAX)
                 .collect(Collectors.toMap(Recovery::id, group -> group.skipped().skipped()));
         Set<Long> disputed = namedIn(ofPeer)
@@ -60,7 +63,9 @@ final class PeerSkips {
 
     /** Stops each group in which too many peers differ from this member. Otherwise logs the first difference with {@code peer}. Node loop. */
     void compare(long peer, Skips ofPeer) {
-        namedIn(ofPeer).forEach(group -> compare(group, peer, ofPeer));
+        if (!ofPeer.isEmpty()) {
+            namedIn(ofPeer).forEach(group -> compare(group, peer, ofPeer));
+        }
     }
 
     private static void compare(Recovery group, long peer, Skips ofPeer) {

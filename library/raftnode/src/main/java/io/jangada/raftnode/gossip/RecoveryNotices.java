@@ -51,6 +51,9 @@ public final class RecoveryNotices {
 
     /** Tells {@code peer} of the recoveries of {@code groups}, if they have any. */
     public void tell(Collection<Long> groups, Consumer<PeerMessage> peer) {
+        if (groups.isEmpty()) {
+            return;
+        }
         groups.stream().filter(group -> !generations.of(group).isEmpty()).sorted()
                 .forEach(group -> {
                     Lineage lineage = generations.of(group);
@@ -71,6 +74,9 @@ public final class RecoveryNotices {
             backlogs.put(peer, backlog);
         }
         backlog.seenChange = generations.collectChanges(backlog.seenChange, backlog.groups);
+        if (backlog.groups.isEmpty()) {
+            return List.of();
+        }
         List<Long> turn = backlog.groups.stream().limit(NOTICES_MAX).toList();
         turn.forEach(backlog.groups::addLast);
         return turn;

@@ -358,7 +358,8 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         parts.all.forEach(part -> part.tick(group.now()));
         host.introductions.touch(group.id());
         boolean isRepairQueued = host.memberFile.isQueued(group.id());
-        if (parts.sleep.sleepOrTick(isRepairQueued, group.isIdle() && isIdle())) {
+        boolean maySleep = parts.sleep.isPossible() && group.isIdle() && isIdle();
+        if (parts.sleep.sleepOrTick(isRepairQueued, maySleep)) {
             parts.loop.sleep();
         }
         parts.maybeFence(); // The first entries may have been under way when the lineage changed.

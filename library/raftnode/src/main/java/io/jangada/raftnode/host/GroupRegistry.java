@@ -4,6 +4,7 @@ package io.jangada.raftnode.host;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,15 @@ final class GroupRegistry {
             @Override
             public Stream<P> stream() {
                 return groups.values().stream().map(part);
+            }
+
+            @Override
+            public List<P> all() {
+                List<P> parts = new ArrayList<>();
+                for (RunningNode<?> node : groups.values()) {
+                    parts.add(part.apply(node));
+                }
+                return parts;
             }
 
             @Override

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -135,7 +136,7 @@ public record NewGroups(OpenHost host) {
 
     private GroupHistory ownHistory(long group, int generation) {
         SnapshotMark first = host.writer.stored(group).mark();
-        Set<Long> known = host.peers.all();
+        Set<Long> known = new TreeSet<>(host.peers.all());
         known.addAll(host.peers.book().ids()); // The members of groups that have not started.
         known.remove(host.settings.memberId());
         return new GroupHistory(host.memberFile.saved().run(),

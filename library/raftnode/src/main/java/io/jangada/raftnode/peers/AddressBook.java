@@ -13,6 +13,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -318,8 +319,9 @@ public final class AddressBook {
 
     /** Drops all other members; the file follows with the next change. */
     void retain(LongPredicate isNeeded) {
-        members.keySet().removeIf(id -> !isNeeded.test(id));
-        publish();
+        if (members.keySet().removeIf(id -> !isNeeded.test(id))) {
+            publish();
+        }
     }
 
     private Addresses of(long id) {
@@ -388,7 +390,11 @@ public final class AddressBook {
     }
 
     private static List<HostPort> join(List<List<HostPort>> lists) {
-        return lists.stream().flatMap(List::stream).distinct().toList();
+        Set<HostPort> joined = new LinkedHashSet<>();
+        for (List<HostPort> list : lists) {
+            joined.addAll(list);
+        }
+        return List.copyOf(joined);
     }
 
     /** Records whether this member is the only voter of any group. */

@@ -16,6 +16,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.Stalls;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ public final class Peers {
     private record Heard(Introduction introduction, long atNanos) {}
 
     /** A copy for readers. It grows with the number of peers, not of groups. */
-    private record View(List<Long> members, List<Long> all, Set<Long> refused, Set<Long> left,
+    private record View(List<Long> members, Set<Long> all, Set<Long> refused, Set<Long> left,
             boolean areRemovalsFinal) {}
 
     private final long memberId;
@@ -89,7 +90,7 @@ public final class Peers {
     private @Nullable Long firstGroup;
     private boolean areRemovalsFinal;
     /** Written under the lock, read by all. */
-    private volatile View view = new View(List.of(), List.of(), Set.of(), Set.of(), false);
+    private volatile View view = new View(List.of(), Set.of(), Set.of(), Set.of(), false);
     /** Written by the node loop, read by all. */
     private volatile Stalls ownStalls = Stalls.NONE;
     /** Written by the node loop, read by any thread. */
@@ -195,9 +196,9 @@ public final class Peers {
         return new TreeSet<>(view.members());
     }
 
-    /** The other members and the strangers, in a new set. */
+    /** The other members and the strangers, sorted. Immutable. */
     public Set<Long> all() {
-        return new TreeSet<>(view.all());
+        return view.all();
     }
 
     /** Records a new connection to {@code peer}. Takes no lock. */
@@ -237,6 +238,7 @@ public final class Peers {
                     && peer.heartbeats == null) {
                 table.remove(id);
                 book.disconnect(id);
+                publish();
             } else if (peer.unreachableSeconds >= DOUBT_SECONDS) {
                 book.doubt(id);
             }
@@ -244,7 +246,6 @@ public final class Peers {
         if (unstarted.isEmpty()) {
             book.retain(id -> id == memberId || table.containsKey(id));
         }
-        publish();
     }
 
     /** Records that the disk has {@code group}, which has not started yet. */
@@ -391,8 +392,9 @@ public final class Peers {
     }
 
     private void publish() {
-        view = new View(ids(peer -> !peer.groups.isEmpty()),
-                ids(peer -> !peer.groups.isEmpty() || peer.strangerSinceNanos.isPresent()),
+        Set<Long> all = new TreeSet<>(
+                ids(peer -> !peer.groups.isEmpty() || peer.strangerSinceNanos.isPresent()));
+        view = new View(ids(peer -> !peer.groups.isEmpty()), Collections.unmodifiableSet(all),
                 Set.copyOf(refused.keySet()), unstarted.isEmpty() ? Set.copyOf(left) : Set.of(),
                 areRemovalsFinal);
     }

@@ -67,6 +67,9 @@ public final class LossCheck {
 
     /** Lets 100 ms pass. */
     public void tick() {
+        if (waiting.isEmpty() && disputeSinceNanos.isEmpty()) {
+            return;
+        }
         List.copyOf(waiting).forEach(group -> check(group, 1));
         disputeSinceNanos.keySet().removeIf(peer -> !witnesses.knowsMissingRun(peer));
         List.copyOf(disputeSinceNanos.keySet()).forEach(this::warnIfDisputeLasts);

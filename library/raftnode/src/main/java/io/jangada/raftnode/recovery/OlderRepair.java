@@ -125,7 +125,7 @@ public final class OlderRepair {
     }
 
     boolean isIdle() {
-        return waiting.keySet().stream().noneMatch(
+        return waiting.isEmpty() || waiting.keySet().stream().noneMatch(
                 peer -> group.health().runsGroup(peer) && group.members().contains(peer));
     }
 

@@ -9,11 +9,12 @@ import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.recovery.VotingRight.State;
 import io.jangada.raftnode.state.Groups;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Makes this member's {@link Report} for each peer. Belongs to the node loop, unless a method says otherwise. */
@@ -35,9 +36,18 @@ public final class OwnReports {
 
     /** Reads the durable terms and commit indexes for {@link #wholeReport}. */
     public void refresh() {
-        durable = groups.stream().sorted(Comparator.comparingLong(Recovery::id))
-                .limit(GroupSet.COUNT_MAX)
-                .collect(Collectors.toMap(Recovery::id, group -> group.storage().durable()));
+        List<Recovery> all = groups.all();
+        if (all.size() > GroupSet.COUNT_MAX) {
+            all.sort(Comparator.comparingLong(Recovery::id));
+            all = all.subList(0, GroupSet.COUNT_MAX);
+        }
+        Map<Long, EntryId> logs = new HashMap<>();
+        for (Recovery group : all) {
+            logs.put(group.id(), group.storage().durable());
+        }
+        if (!logs.equals(durable)) {
+            durable = Map.copyOf(logs); // The reports share this copy.
+        }
     }
 
     /** The report about all groups, for a peer that gets no pages. Any thread. */
@@ -46,7 +56,7 @@ public final class OwnReports {
         Set<Long> asks = new TreeSet<>();
         Map<Long, Report.Loss> losses = new TreeMap<>();
         Map<Long, Long> logIds = new TreeMap<>();
-        for (Recovery group : groups.stream().toList()) {
+        for (Recovery group : groups.all()) {
             Report.Loss loss = loss(group, record);
             if (loss != null) {
                 losses.put(group.id(), loss);

@@ -260,6 +260,9 @@ public final class PromiseLedger {
 
     /* A member cannot repair a peer that has another generation of the group. */
     private List<Recovery> withLoss(Report report) {
+        if (report.losses().isEmpty()) {
+            return List.of();
+        }
         return report.losses().keySet().stream().sorted().map(groups::get).filter(Objects::nonNull)
                 .filter(group -> group.isOwn(report.about(group.id()).durable()))
                 .toList();

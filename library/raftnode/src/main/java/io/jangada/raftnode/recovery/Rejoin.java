@@ -144,8 +144,16 @@ public final class Rejoin {
 
     /** A member that is away needs no ticks: it wakes the group when it returns. */
     boolean isIdle() {
-        return !group.leads() || (older.isIdle() && group.status().confState().learners().stream()
-                .noneMatch(id -> awaitsPromotion(id) && group.health().runsGroup(id)));
+        return !group.leads() || (older.isIdle() && !hasLearnerToPromote());
+    }
+
+    private boolean hasLearnerToPromote() {
+        for (long learner : group.status().confState().learners()) {
+            if (awaitsPromotion(learner) && group.health().runsGroup(learner)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether {@code member} is a learner only because of its repair. */

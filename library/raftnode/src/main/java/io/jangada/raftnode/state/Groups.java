@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.state;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ public interface Groups<P> {
     P get(long group);
 
     Stream<P> stream();
+
+    /** The groups, in a new list. */
+    List<P> all();
 
     boolean isEmpty();
 }

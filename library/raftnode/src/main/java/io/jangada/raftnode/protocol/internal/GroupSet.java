@@ -24,6 +24,9 @@ public record GroupSet(Set<Long> named, boolean andOthers) {
 
     /** The set of {@code groups}. If there are too many, it names those with the lowest numbers. */
     public static GroupSet of(Set<Long> groups) {
+        if (groups.isEmpty()) {
+            return NONE;
+        }
         Set<Long> first = new TreeSet<>(groups.stream().sorted().limit(COUNT_MAX).toList());
         return new GroupSet(first, first.size() < groups.size());
     }

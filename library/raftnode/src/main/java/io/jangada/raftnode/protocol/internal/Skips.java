@@ -24,6 +24,11 @@ public record Skips(Map<Long, Set<EntryId>> skipped, Set<Long> disputed) {
         disputed = Set.copyOf(disputed);
     }
 
+    /** Whether this names no group. */
+    public boolean isEmpty() {
+        return skipped.isEmpty() && disputed.isEmpty();
+    }
+
     /** The entries of {@code group} that the sender has skipped. */
     public Set<EntryId> skippedIn(long group) {
         return skipped.getOrDefault(group, Set.of());
