@@ -13,6 +13,7 @@ import io.jangada.mvcc.ReadView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -152,7 +153,7 @@ public final class Members {
     }
 
     private static ByteString name(ByteString prefix, long id) {
-        return prefix.concat(ByteString.copyFromUtf8(String.format("%016x", id)));
+        return prefix.concat(ByteString.copyFromUtf8(HexFormat.of().toHexDigits(id)));
     }
 
     private static ByteString alarmName(AlarmMember alarm) {

@@ -12,6 +12,7 @@ import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.shared.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
@@ -104,7 +105,7 @@ public final class ClusterVersion {
 
     /** Starts; any thread. */
     public void start() {
-        member.loop().schedule(this::check, CHECK_NANOS);
+        member.loop().schedule(this::check, TimerGrid.delayNanos(member.nanos(), CHECK_NANOS));
     }
 
     /**

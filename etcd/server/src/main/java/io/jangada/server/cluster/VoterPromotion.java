@@ -6,7 +6,9 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.raft.Status;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Members;
+import io.jangada.server.internal.shared.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
@@ -32,22 +34,23 @@ public final class VoterPromotion {
 
     /** Starts; any thread. */
     public void start() {
-        member.loop().schedule(this::check, CHECK_NANOS);
+        member.loop().schedule(this::check, TimerGrid.delayNanos(member.nanos(), CHECK_NANOS));
     }
 
     private void check() {
-        if (member.status().stopped()) {
+        RaftStatus status = member.status();
+        if (status.stopped()) {
             return;
         }
-        if (member.status().isLeader() && !isOpen) {
-            List<Long> joining = joining(member.status().confState().learners());
+        if (status.isLeader() && !isOpen) {
+            List<Long> joining = joining(status.confState().learners());
             if (!joining.isEmpty()) {
                 isOpen = true;
                 var ignored = member.node().coreStatus().whenComplete((core, failure) -> member
                         .loop().execute(() -> promote(joining, core, failure)));
             }
         }
-        member.loop().schedule(this::check, CHECK_NANOS);
+        start();
     }
 
     private List<Long> joining(List<Long> learners) {

@@ -13,6 +13,7 @@ import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.Versions;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.shared.time.TimerGrid;
 import io.jangada.server.leader.LeaderCalls.Peers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
@@ -95,7 +96,8 @@ public final class Console {
     }
 
     private void sampleConnections(LocalMember member, Network network) {
-        member.loop().schedule(() -> sampleConnections(member, network), SAMPLE_NANOS);
+        member.loop().schedule(() -> sampleConnections(member, network),
+                TimerGrid.delayNanos(member.nanos(), SAMPLE_NANOS));
         outages.sample(network.stats());
     }
 

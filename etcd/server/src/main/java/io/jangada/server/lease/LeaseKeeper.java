@@ -10,6 +10,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.apply.internal.RevocationMarks;
+import io.jangada.server.internal.shared.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.HashSet;
@@ -116,8 +117,9 @@ public final class LeaseKeeper {
                 storeCheckpoints(of, applied);
             }
         });
-        dueNanos = time.nanos() + CHECK_NANOS;
-        loop.schedule(() -> check(of), CHECK_NANOS);
+        long nowNanos = time.nanos();
+        dueNanos = nowNanos + TimerGrid.delayNanos(nowNanos, CHECK_NANOS);
+        loop.schedule(() -> check(of), dueNanos - nowNanos);
     }
 
     /* A new leader may be unable to renew leases until it has applied the entries of its predecessors. So that time does not count. */

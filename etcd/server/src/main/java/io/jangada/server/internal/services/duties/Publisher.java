@@ -6,11 +6,13 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.membership.Attributes;
 import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.mvcc.ReadView;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.shared.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 
@@ -25,6 +27,8 @@ public final class Publisher {
     private final Attributes attributes;
     private final Runnable published;
     private boolean hasPublished;
+    /** The applied index at which the state last had these attributes. Only a later entry can change them. */
+    private long currentIndex = -1;
 
     /**
      * Works for {@code member}.
@@ -49,10 +53,12 @@ public final class Publisher {
     }
 
     private void check() {
-        if (member.status().stopped()) {
+        RaftStatus status = member.status();
+        if (status.stopped()) {
             return;
         }
-        if (hasPublished && isCurrent()) {
+        if (hasPublished && (status.applied() == currentIndex || isCurrent())) {
+            currentIndex = status.applied();
             checkLater();
             return;
         }
@@ -81,7 +87,7 @@ public final class Publisher {
     }
 
     private void checkLater() {
-        member.loop().schedule(this::check, CHECK_NANOS);
+        member.loop().schedule(this::check, TimerGrid.delayNanos(member.nanos(), CHECK_NANOS));
     }
 
     /* A member that was removed has nothing to publish. */

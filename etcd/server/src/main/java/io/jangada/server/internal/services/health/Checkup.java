@@ -2,11 +2,13 @@
 package io.jangada.server.internal.services.health;
 
 import io.jangada.network.tls.TlsContexts;
+import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.internal.services.load.RecentClients;
 import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.shared.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.Map;
@@ -19,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Judges a member once a second, and whenever a caller asks. A background thread reads the store and the files, one reading at a time. If
- * that hangs or fails, the judgement goes on with the last reading. Thread-safe: the server loop does the work, and publishes the report.
+ * Observes a member once a second, and whenever a caller asks. It judges the facts only for a caller. A background thread reads the store
+ * and the files, one reading at a time. If that hangs or fails, the last reading counts. Thread-safe: the server loop does the work, and
+ * publishes the facts.
  */
 public final class Checkup {
     private static final Logger LOGGER = Loggers.named("internal.health.Checkup");
@@ -29,29 +32,31 @@ public final class Checkup {
     static final Duration PATIENCE = Duration.ofMillis(500);
 
     private final EventLoop loop;
+    private final Clock clock;
     private final Executor background;
     private final Supplier<Stored> reading;
     private final Function<Stored, Facts> observing;
     private final PeerTrials trials;
     private Stored stored = Stored.UNKNOWN;
     private boolean isReading;
-    /** The report that callers wait for. */
-    private @Nullable CompletableFuture<Report> coming;
+    /** The facts that callers wait for. */
+    private @Nullable CompletableFuture<Facts> coming;
     /** Written by the server loop, read by any thread. */
-    private volatile Report latest;
+    private volatile Supplier<Report> latest;
 
     /**
      * @param reading may block
      * @param observing runs on {@code loop}
      */
-    Checkup(EventLoop loop, Executor background, Supplier<Stored> reading,
+    Checkup(EventLoop loop, Clock clock, Executor background, Supplier<Stored> reading,
             Function<Stored, Facts> observing, PeerTrials trials, Report first) {
         this.loop = loop;
+        this.clock = clock;
         this.background = background;
         this.reading = reading;
         this.observing = observing;
         this.trials = trials;
-        latest = first;
+        latest = () -> first;
     }
 
     /**
@@ -67,7 +72,8 @@ public final class Checkup {
         PeerTrials trials = PeerTrials.of(host.network(), tls.containsKey("peers"), member.loop());
         Observation observation = new Observation(member, host, scheduler, clients, trials,
                 formerPeers);
-        Checkup checkup = new Checkup(member.loop(), background, () -> Stored.read(member, tls),
+        Checkup checkup = new Checkup(member.loop(), member::nanos, background,
+                () -> Stored.read(member, tls),
                 observation::facts, trials, Report.empty(member.memberId()));
         member.loop().execute(() -> checkup.tick(0, observation::tick));
         member.loop().execute(trials::repeat);
@@ -75,7 +81,8 @@ public final class Checkup {
     }
 
     void tick(int ticks, Runnable each) {
-        loop.schedule(() -> tick((ticks + 1) % TICKS_PER_REPORT, each), History.TICK.toNanos());
+        loop.schedule(() -> tick((ticks + 1) % TICKS_PER_REPORT, each),
+                TimerGrid.delayNanos(clock.nanos(), History.TICK.toNanos()));
         each.run();
         if (ticks == 0) {
             var unusedEnd = next();
@@ -84,12 +91,13 @@ public final class Checkup {
 
     /** The report of the last second. */
     public Report latest() {
-        return latest;
+        return latest.get();
     }
 
     /** A new report, within {@link #PATIENCE}. The server loop completes it. */
     public CompletableFuture<Report> fresh() {
-        return CompletableFuture.completedFuture(this).thenComposeAsync(Checkup::next, loop);
+        return CompletableFuture.completedFuture(this)
+                .thenComposeAsync(self -> self.next().thenApply(Facts::judge), loop);
     }
 
     /** A new report, after the member has tried new connections to its peers. The server loop completes it. */
@@ -99,21 +107,21 @@ public final class Checkup {
                 .thenCompose(ended -> fresh());
     }
 
-    private CompletableFuture<Report> next() {
+    private CompletableFuture<Facts> next() {
         if (coming != null) {
             return coming;
         }
-        CompletableFuture<Report> next = new CompletableFuture<>();
+        CompletableFuture<Facts> next = new CompletableFuture<>();
         coming = next;
         if (isReading || !beginReading(next)) {
-            judge(next);
+            observe(next);
         } else {
-            loop.schedule(() -> judge(next), PATIENCE.toNanos());
+            loop.schedule(() -> observe(next), PATIENCE.toNanos());
         }
         return next;
     }
 
-    private boolean beginReading(CompletableFuture<Report> next) {
+    private boolean beginReading(CompletableFuture<Facts> next) {
         try {
             var unusedEnd = CompletableFuture.supplyAsync(reading, background)
                     .whenCompleteAsync((read, failure) -> {
@@ -124,7 +132,7 @@ public final class Checkup {
                             LOGGER.debug("store and files not read for the judgement of health",
                                     failure);
                         }
-                        judge(next);
+                        observe(next);
                     }, loop);
             isReading = true;
         } catch (RejectedExecutionException stopping) {
@@ -133,11 +141,12 @@ public final class Checkup {
         return true;
     }
 
-    private void judge(CompletableFuture<Report> next) {
+    private void observe(CompletableFuture<Facts> next) {
         if (!next.isDone()) {
             coming = null;
-            latest = observing.apply(stored).judge();
-            next.complete(latest);
+            Facts facts = observing.apply(stored);
+            latest = facts::judge;
+            next.complete(facts);
         }
     }
 }

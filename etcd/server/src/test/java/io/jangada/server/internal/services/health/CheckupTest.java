@@ -7,12 +7,15 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.VirtualEventLoops;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a member judges, in virtual time. The test is the background thread. */
 class CheckupTest {
@@ -23,10 +26,11 @@ class CheckupTest {
     private final EventLoop loop = loops.loop("server", failure -> {
         throw new AssertionError(failure);
     });
-    private final Checkup checkup = new Checkup(loop, readings::add, () -> disk.get(), stored -> {
-        member.store = stored.store();
-        return member.facts();
-    }, new PeerTrials(loop, List::of, peer -> new CompletableFuture<>()),
+    private final Checkup checkup = new Checkup(loop, loops.clock(), readings::add,
+            () -> disk.get(), stored -> {
+                member.store = stored.store();
+                return member.facts();
+            }, new PeerTrials(loop, List::of, peer -> new CompletableFuture<>()),
             Report.empty(1));
 
     private Report readAtOnce() {
@@ -49,6 +53,32 @@ class CheckupTest {
         assertThat(readAtOnce().level(Check.SPACE)).isPresent();
         disk = () -> Stored.UNKNOWN;
         assertThat(readAtOnce().findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 99})
+    void faultShowsWithinASecondWithoutARequest(int startMillis) {
+        loops.runFor(Duration.ofMillis(startMillis));
+        checkup.tick(0, () -> {});
+        readings.removeFirst().run();
+
+        fillQuota();
+        loops.runFor(Duration.ofSeconds(1));
+        readings.removeFirst().run();
+        loops.runFor(Duration.ZERO);
+
+        assertThat(checkup.latest().level(Check.SPACE)).isPresent();
+    }
+
+    @Test
+    void ticksFallOnTheGrid() {
+        List<Long> ticksMillis = new ArrayList<>();
+        loops.runFor(Duration.ofMillis(37));
+
+        checkup.tick(0, () -> ticksMillis.add(loops.clock().nanos() / 1_000_000));
+        loops.runFor(Duration.ofMillis(300));
+
+        assertThat(ticksMillis).containsExactly(37L, 100L, 200L, 300L);
     }
 
     @Test
