@@ -27,6 +27,8 @@ public final class ThreadEventLoop implements EventLoop {
     private static final int MANY = 8;
     /** From this batch size on, the loop does not wait. A larger batch would save little, and the other loops and the disk would idle. */
     private static final int ENOUGH = 256;
+    /** After this time, a batch says nothing about the load. Otherwise a loop that is idle after a burst would wake for each task. */
+    static final long BATCH_AGE_NANOS_MAX = 1_000_000_000;
     /**
      * The greatest number of tasks that another thread runs before the loop's own thread continues.
      */
@@ -45,6 +47,7 @@ public final class ThreadEventLoop implements EventLoop {
     /** Only the thread that holds the loop uses the fields down to {@code timerCount}. */
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
     private boolean timersChanged;
+    private long largeBatchNanos;
     private long timerCount;
     private final Clock clock;
     private final Consumer<Throwable> failed;
@@ -155,6 +158,9 @@ public final class ThreadEventLoop implements EventLoop {
         if (count > 0) {
             batchCount = count;
         }
+        if (count >= MANY) {
+            largeBatchNanos = clock.nanos();
+        }
     }
 
     @Override
@@ -260,6 +266,9 @@ public final class ThreadEventLoop implements EventLoop {
             }
             Interrupts.clear(); // A watchdog may interrupt after its task has ended.
             woken = inLoop();
+        }
+        if (batchCount >= MANY && clock.nanos() - largeBatchNanos >= BATCH_AGE_NANOS_MAX) {
+            batchCount = 0;
         }
         if (batchCount >= MANY && batchCount < ENOUGH) {
             giveWay();

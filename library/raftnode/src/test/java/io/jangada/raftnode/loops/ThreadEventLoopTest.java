@@ -74,6 +74,14 @@ class ThreadEventLoopTest {
     }
 
     @Test
+    void aLoopIsLentAgainOnceItsLargeBatchIsOld() {
+        loop.executeAndWait(() -> loop.dealtWith(100));
+        nowNanos.addAndGet(ThreadEventLoop.BATCH_AGE_NANOS_MAX);
+
+        untilInPlace(() -> assertThat(loop.inLoop()).isTrue());
+    }
+
+    @Test
     void aBusyLoopRunsItLater() {
         var begun = new CountDownLatch(1);
         var end = new CountDownLatch(1);
