@@ -75,7 +75,9 @@ final class TrainCommand implements Callable<Integer> {
 
     private static List<String> withTls(List<String> flags, List<String> keyFlags) {
         return Stream.concat(flags.stream().map(flag -> flag.replace("http://", "https://")),
-                Stream.concat(keyFlags.stream(), Stream.of("--peer-auto-tls"))).toList();
+                keyFlags.stream()
+                        .flatMap(flag -> Stream.of(flag, flag.replaceFirst("--", "--peer-"))))
+                .toList();
     }
 
     private void load(List<String> endpoints, List<String> tlsEndpoints, Path keyFolder)
