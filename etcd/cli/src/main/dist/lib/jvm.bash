@@ -49,6 +49,10 @@ server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
 # Only the optimizing compiler uses the processor's instructions for AES-GCM, which are 40 times as fast. TLS calls these classes once for
 # each record. So with the usual thresholds, the first 50 MB of large messages would hold up the event loops, and the heartbeats with them.
 server_options+=(-XX:CompileCommand=quiet "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider."{GHASH,GCTR,CounterMode}"::*,0.01")
+# With recorded profiles, the JVM compiles a method as soon as it checks the method's counters (HotSpot 25:
+# CompilationPolicy::trained_transition). So a start would optimize each loop that reads a jar or a certificate. These options check less
+# often. Do not raise the last one: the first requests would stay in the interpreter, and cost what the start has saved.
+trained_member_options=(-XX:Tier0BackedgeNotifyFreqLog=13 -XX:Tier2BackedgeNotifyFreqLog=18 -XX:Tier0InvokeNotifyFreqLog=8)
 # A client command or a demo ends before the optimizing compiler would save more time than it takes.
 client_options=(-XX:TieredStopAtLevel=1)
 if [ "$java_version" -ge 24 ]; then

@@ -86,5 +86,6 @@ if [ "$command" = server ]; then
   trap '' USR1 ALRM VTALRM PROF IO
   if [[ $OSTYPE == linux* ]]; then trap '' PWR; fi # macOS and FreeBSD lack this signal.
   options+=(-Xlog:async) # The JVM's own log must not wait for a full pipe either.
+  if [[ ${options[*]} == *-XX:AOTCache=* ]]; then options+=("${trained_member_options[@]}"); fi
 fi
 run io.jangada.cli.Main "$@"

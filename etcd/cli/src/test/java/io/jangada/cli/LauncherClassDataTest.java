@@ -97,6 +97,18 @@ class LauncherClassDataTest {
         assertThat(launcher.options("etcd")).containsAll(none);
     }
 
+    /* A training that compiled later would record fewer optimized methods. */
+    @Test
+    void onlyAMemberWithAnAotCacheCompilesLoopsLater() {
+        String later = "-XX:Tier2BackedgeNotifyFreqLog=18";
+        assertThat(launcher.options("etcd")).doesNotContain(later);
+
+        launcher.options("jangada", "train");
+
+        assertThat(launcher.options("etcd")).contains(later);
+        assertThat(launcher.options("jangada", "train")).doesNotContain(later);
+    }
+
     private boolean usesClassData(String program) {
         return launcher.options(program).stream().anyMatch(option -> option
                 .startsWith("-XX:AOTCache=") || option.startsWith("-XX:SharedArchiveFile="));
