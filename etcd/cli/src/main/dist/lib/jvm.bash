@@ -46,9 +46,10 @@ options=(
 server_options=(-XX:MaxInlineLevel=9 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
 # The quick compiler inlines less and ends sooner. Methods that only the start needs do not reach the optimizing compiler.
 server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
-# Only the optimizing compiler uses the processor's instructions for AES-GCM, which are 40 times as fast. TLS calls these classes once for
+# Only the optimizing compiler uses the processor's instructions for AES-GCM, which are 40 times as fast. TLS calls these methods once for
 # each record. So with the usual thresholds, the first 50 MB of large messages would hold up the event loops, and the heartbeats with them.
-server_options+=(-XX:CompileCommand=quiet "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider."{GHASH,GCTR,CounterMode}"::*,0.01")
+server_options+=(-XX:CompileCommand=quiet
+  "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider."{GHASH::update,GHASH::processBlocksDirect,CounterMode::crypt}",0.01")
 # With recorded profiles, the JVM compiles a method as soon as it checks the method's counters (HotSpot 25:
 # CompilationPolicy::trained_transition). So a start would optimize each loop that reads a jar or a certificate. These options check less
 # often. Do not raise the last one: the first requests would stay in the interpreter, and cost what the start has saved.

@@ -4,6 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -72,14 +73,16 @@ class LauncherOptionsTest {
                 .isEqualTo(usual);
     }
 
-    /** The JVM would silently ignore a class that a later JDK has renamed. */
+    /** The JVM would silently ignore a method that a later JDK has renamed. */
     @ParameterizedTest
-    @ValueSource(strings = {"GHASH", "GCTR", "CounterMode"})
-    void memberCompilesItsCipherEarly(String name) throws ClassNotFoundException {
+    @CsvSource({"GHASH, update", "GHASH, processBlocksDirect", "CounterMode, crypt"})
+    void memberCompilesItsCipherEarly(String name, String method) throws ClassNotFoundException {
         Class<?> cipher = Class.forName("com.sun.crypto.provider." + name);
 
+        assertThat(cipher.getDeclaredMethods()).extracting(Method::getName).contains(method);
         assertThat(launcher.options("etcd")).containsSubsequence("-XX:CompileCommand=quiet",
-                "-XX:CompileCommand=CompileThresholdScaling," + cipher.getName() + "::*,0.01");
+                "-XX:CompileCommand=CompileThresholdScaling," + cipher.getName() + "::" + method
+                        + ",0.01");
     }
 
     @Test
