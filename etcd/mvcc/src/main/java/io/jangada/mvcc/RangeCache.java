@@ -35,6 +35,7 @@ final class RangeCache {
      * values into the heap's old generation, and cause full collections.
      */
     static final int READ_BYTES_PER_ADMITTED = 32;
+    static final int RANGES_MAX = 2_048;
 
     private final long bytesMax;
     private final NavigableMap<ByteString, CachedRange> byStart = new TreeMap<>(ByteOrder.UNSIGNED);
@@ -130,33 +131,37 @@ final class RangeCache {
     }
 
     private synchronized void maybeAdd(CachedRange read) {
-        if (read.revision() != latestRevision || admissibleBytes <= 0
-                || read.heapBytes() > bytesMax) {
+        if (read.revision() != latestRevision || admissibleBytes <= 0 || !isWorthKeeping(read)) {
             return;
         }
-        fillGaps(read);
+        List<CachedRange> replaced = overlapping(read);
+        if (!replaced.stream().allMatch(cached -> read.has(cached.content()))) {
+            return; // Values are more expensive to read again than keys.
+        }
+        long bytesBefore = bytes;
+        replaced.forEach(cached -> trim(cached, read));
+        add(read);
+        admissibleBytes -= Math.max(0, bytes - bytesBefore);
         while (bytes > bytesMax) {
             remove(byUse.firstEntry().getValue());
         }
     }
 
-    /** Adds the parts of {@code read} that are not cached yet. Ranges without values give way to one with values. */
-    private void fillGaps(CachedRange read) {
-        ByteString from = read.from();
-        for (CachedRange cached : overlapping(read)) {
-            if (!cached.has(read.content())) {
-                remove(cached);
-                continue;
-            }
-            if (ByteOrder.compare(from, cached.from()) < 0) {
-                add(read.part(from, cached.from()));
-            }
-            if (cached.reaches(read.to())) {
-                return;
-            }
-            from = cached.to();
+    /* The backend reads a tiny range quickly, whereas a list that had to join thousands of them would be slow. */
+    private boolean isWorthKeeping(CachedRange range) {
+        return !range.keyValues().isEmpty() && range.heapBytes() >= bytesMax / RANGES_MAX
+                && range.heapBytes() <= bytesMax;
+    }
+
+    /** Keeps only the parts of {@code cached} that lie outside {@code read}. */
+    private void trim(CachedRange cached, CachedRange read) {
+        remove(cached);
+        if (ByteOrder.compare(cached.from(), read.from()) < 0) {
+            add(cached.part(cached.from(), read.from()));
         }
-        add(read.part(from, read.to()));
+        if (!read.reaches(cached.to())) {
+            add(cached.part(read.to(), cached.to()));
+        }
     }
 
     private List<CachedRange> overlapping(CachedRange read) {
@@ -174,10 +179,12 @@ final class RangeCache {
     }
 
     private void add(CachedRange range) {
+        if (!isWorthKeeping(range)) {
+            return;
+        }
         byStart.put(range.from(), range);
         byUse.put(range.from(), range);
         bytes += range.heapBytes();
-        admissibleBytes -= range.heapBytes();
     }
 
     private void remove(CachedRange range) {

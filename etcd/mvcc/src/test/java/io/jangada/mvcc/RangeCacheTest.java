@@ -155,6 +155,33 @@ final class RangeCacheTest {
         assertThat(readsRows("a1")).isFalse();
     }
 
+    @Test
+    void tinyRangeIsNotCached() {
+        CountingBackend counted = new CountingBackend(new MemoryBackend());
+        try (MvccStore large = MvccStore.open(counted)) {
+            put(large, "a1", "one");
+            try (ReadView view = large.view()) {
+                assertThat(values(view, "a", RangeOptions.LATEST)).hasSize(1);
+                long before = counted.rows;
+                assertThat(values(view, "a", RangeOptions.LATEST)).hasSize(1);
+                assertThat(counted.rows).isGreaterThan(before);
+            }
+        }
+    }
+
+    @Test
+    void emptyRangeIsNotCached() {
+        ApplyBatch batch = store.beginBatch();
+        WriteTxn txn = batch.begin();
+        txn.deleteRange(KeyRange.ALL);
+        txn.commit();
+        batch.commit();
+        assertThat(values("a")).isEmpty();
+        long before = backend.rows;
+        assertThat(values("a")).isEmpty();
+        assertThat(backend.rows).isGreaterThan(before);
+    }
+
     private boolean readsRows(String prefix) {
         long before = backend.rows;
         assertThat(values(prefix)).isNotEmpty();
