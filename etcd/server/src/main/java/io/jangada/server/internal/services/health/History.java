@@ -2,6 +2,7 @@
 package io.jangada.server.internal.services.health;
 
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.server.internal.shared.time.TimerGrid;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -47,7 +48,7 @@ final class History {
 
     /** Records the member's state. A late tick shows a pause of the process: the server loop waits for nothing. */
     void tick(long nowNanos, RaftStatus status, Duration forcing) {
-        long lateNanos = nowNanos - tickNanos - TICK.toNanos();
+        long lateNanos = nowNanos - tickNanos - TimerGrid.delayNanos(tickNanos, TICK.toNanos());
         tickNanos = nowNanos;
         if (lateNanos >= pauseNanosMin) {
             pause = new Delay(nowNanos, Duration.ofNanos(lateNanos));

@@ -36,7 +36,7 @@ class HistoryTest {
         nanos += Duration.ofMillis(499).toNanos();
         runWell(History.TICK);
         assertThat(history.pause(nanos)).isZero();
-        nanos += Duration.ofMillis(500).toNanos();
+        nanos += Duration.ofMillis(401).toNanos(); // The next tick is due at 600 ms, and comes at 1,100 ms.
         runWell(Duration.ofMinutes(1));
         assertThat(history.pause(nanos)).hasMillis(500);
         runWell(History.TICK);
