@@ -44,6 +44,8 @@ final class AlternatingGets {
             }
             if (all.stream().anyMatch(members -> members.limits().isInForce())) {
                 compare("get with the memory limit");
+            } else {
+                report.add("get with the memory limit", "not measured: no limit is in force");
             }
             for (Members members : all) {
                 members.limits().lift();

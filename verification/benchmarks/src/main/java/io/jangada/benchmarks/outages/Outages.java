@@ -96,6 +96,9 @@ public final class Outages implements Callable<Integer> {
                         + theirMillis[run] + " ms, Jangada " + ourMillis[run]
                         + " ms; crashed members: "
                         + theirs.crashed() + " and " + ours.crashed());
+                if (fault == Fault.KILL && theirs.crashed() + ours.crashed() > 0) {
+                    throw new IOException("a member has crashed; the logs are in " + home);
+                }
             }
             spec.commandLine().getOut().printf(Locale.ROOT,
                     "medians: etcd %.0f ms, Jangada %.0f ms, ratio %.2f%n", median(theirMillis),

@@ -121,6 +121,9 @@ public final class Compare implements Callable<Integer> {
             out.println("Medians of " + runs + " run(s), on "
                     + Runtime.getRuntime().availableProcessors() + " cores.");
             results.print(out);
+            if (results.errors() > 0) {
+                throw new IOException(results.errors() + " request(s) have failed");
+            }
             Directories.remove(home);
             return 0;
         } catch (IOException failed) {

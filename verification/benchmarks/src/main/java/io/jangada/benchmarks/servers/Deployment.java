@@ -96,7 +96,7 @@ final class Deployment implements AutoCloseable {
      */
     Sample charge(Workload workload, Values values, Sample sample) {
         StorageCost cost = storageCosts.get(values);
-        if (cost == null || !writes(workload) || workload.isLight()) {
+        if (cost == null || !writes(workload)) {
             return sample;
         }
         return new Sample(sample.tally(),

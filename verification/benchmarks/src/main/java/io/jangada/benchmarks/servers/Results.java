@@ -65,6 +65,12 @@ final class Results {
         runs.computeIfAbsent(row, ignored -> new ArrayList<>()).add(sample);
     }
 
+    /** The requests that have failed in all measured runs. */
+    long errors() {
+        return runs.values().stream().flatMap(List::stream)
+                .mapToLong(sample -> sample.tally().errors()).sum();
+    }
+
     void addWarmUp(Row row, Sample sample) {
         warmUps.computeIfAbsent(row, ignored -> new ArrayList<>()).add(sample);
     }
