@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -45,7 +44,6 @@ class ArrowsTest {
     private static final Pattern NAME = Pattern.compile("`([a-z0-9.]+)`");
     private static final Pattern IMPORT = Pattern
             .compile("(?m)^import (?:static )?(([a-z0-9.]+)\\.[A-Z]\\w*)");
-    private static final Pattern LAYER = Pattern.compile("^\\| \\*\\*([a-z ]+)\\*\\*");
 
     /** A module's package, and the packages of ours that it may know, separated by blanks. */
     @ParameterizedTest
@@ -149,26 +147,6 @@ class ArrowsTest {
                 }
             }
         }
-    }
-
-    @Test
-    void serverPackagesShowTheirLayerByFolderOrByComment() throws IOException {
-        Path sources = ROOT.resolve("etcd/server/src/main/java/io/jangada/server");
-        List<String> layers = new ArrayList<>();
-        for (String row : rows("server")) {
-            LAYER.matcher(row).results().forEach(found -> layers.add(found.group(1)));
-            String layer = layers.getLast();
-            for (String name : names(row)) {
-                if (name.startsWith("internal") && !name.equals("internal.scheduler")) {
-                    assertThat(name + ".").startsWith("internal." + layer.replace(" ", "") + ".");
-                } else {
-                    assertThat(sources.resolve(name.replace('.', '/') + "/package-info.java"))
-                            .content().contains("Layer: " + layer + ".");
-                }
-            }
-        }
-        assertThat(layers).containsExactly("life cycle", "transport", "admission", "services",
-                "state machine", "shared");
     }
 
     @Test

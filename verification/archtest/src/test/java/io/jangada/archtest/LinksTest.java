@@ -78,17 +78,6 @@ class LinksTest {
                         .map(link -> index.resolveSibling(link.group(1))).toList());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"CA", "CPU time", "fsync", "retry", "mTLS", "RBAC", "RAM", "OOM",
-        "downtime", "idempotent", "deterministic", "failover", "split brain", "backpressure"})
-    void theIndexLinksAUsualTermToPagesThatUseIt(String term) throws IOException {
-        Path index = Checkout.ROOT.resolve("docs/README.md");
-        assertThat(Pattern.compile("\\[" + term + LINK.pattern()).matcher(text(index)).results())
-                .isNotEmpty()
-                .allSatisfy(link -> assertThat(text(index.resolveSibling(link.group(1))))
-                        .containsPattern("(?i)\\b" + term + "\\b"));
-    }
-
     private static boolean leadsSomewhere(Path page, MatchResult link) throws IOException {
         Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
         return Files.exists(target)

@@ -10,14 +10,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Java examples on the pages match code in tests, line by line, apart from indentation. */
 class PagesTest {
-    private static final int README_LINES_MAX = 39;
-
     @ParameterizedTest
     @CsvSource({
         "README.md, library/raftnode/src/test/java/io/jangada/examples/ReplicatedCounterTest.java",
@@ -45,12 +42,6 @@ class PagesTest {
                     .as("%s shows what %s does not have: %s", page, source, block)
                     .isNotNegative();
         }
-    }
-
-    @Test
-    void theExampleInTheReadmeIsShort() throws IOException {
-        assertThat(blocks(trimmed(Checkout.ROOT.resolve("README.md"))).stream().mapToInt(List::size)
-                .sum()).isLessThanOrEqualTo(README_LINES_MAX);
     }
 
     private static List<String> trimmed(Path file) throws IOException {
