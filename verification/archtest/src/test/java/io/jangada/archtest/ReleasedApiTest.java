@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,8 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Programs that were written against the jars of any release still compile and link. */
 @Tag("slow")
 class ReleasedApiTest {
-    private static final Path KEPT = Path.of(System.getProperty("compat.dir",
-            Checkout.ROOT.resolveSibling("shared/compat").toString()));
     private static final int NAME_LENGTH = 8;
 
     /** The released commits, oldest first. */
@@ -29,7 +28,7 @@ class ReleasedApiTest {
     static List<String> earlierOrKeptReleases() throws IOException {
         String last = releases().getLast();
         return releases().stream()
-                .filter(release -> !release.equals(last) || Files.isDirectory(kept(release)))
+                .filter(release -> !release.equals(last) || keptJars(release).isPresent())
                 .toList();
     }
 
@@ -45,13 +44,22 @@ class ReleasedApiTest {
     @MethodSource("earlierOrKeptReleases")
     void nothingOfAnyReleaseIsGoneOrChanged(String release, @TempDir Path directory)
             throws Exception {
-        compare(release, Files.isDirectory(kept(release))
-                ? Jars.in(kept(release))
+        Optional<Path> kept = keptJars(release);
+        compare(release, kept.isPresent()
+                ? Jars.in(kept.get())
                 : ReleasedSources.build(release, directory), directory);
     }
 
-    private static Path kept(String release) {
-        return KEPT.resolve(release.substring(0, NAME_LENGTH));
+    /** The release's directory below {@code -Dcompat.dir}, if that property is set and the release is there. */
+    private static Optional<Path> keptJars(String release) {
+        String named = System.getProperty("compat.dir");
+        if (named == null) {
+            return Optional.empty();
+        }
+        Path releases = Checkout.ROOT.resolve(named);
+        assertThat(releases).as("-Dcompat.dir").isDirectory();
+        return Optional.of(releases.resolve(release.substring(0, NAME_LENGTH)))
+                .filter(Files::isDirectory);
     }
 
     /* Where two releases differ, a type cannot have both shapes. It keeps the shape of the last release, and the page tells the users of the

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,10 +29,8 @@ class ConformanceTest {
     @TestFactory
     Stream<DynamicTest> recordedTraces() throws IOException {
         String named = System.getProperty("conformance.dir");
-        Path folder = Path.of("../..").resolve(named == null ? "../shared/conformance" : named)
-                .toAbsolutePath().normalize();
-        return named != null || Files.isDirectory(folder)
-                ? testsIn(folder)
+        return named != null
+                ? testsIn(Path.of("../..").resolve(named).toAbsolutePath().normalize())
                 : Stream.of(dynamicTest("all traces", () -> abort(HOW_TO_GET_TRACES)));
     }
 
