@@ -8,7 +8,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer. Start it, or read its log."
+          summary: "{{ $labels.instance }} does not respond to Prometheus. Start the member, or check its log."
       - alert: JangadaNoMajority
         expr: >-
           sum by (job) (up{job=~".*jangada.*", job!~".*continuous-backup.*"}) * 2
@@ -23,7 +23,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "No member of {{ $labels.job }} reaches member {{ $labels.Remote }}. Check that it runs, and its network."
+          summary: "No member of {{ $labels.job }} can reach member {{ $labels.Remote }}. Check that the member is running and that its peer port is reachable."
       - alert: JangadaNoTargets
         expr: >-
           (max by (job) (max_over_time(up{job=~".*jangada.*", job!~".*continuous-backup.*"}[1d])) unless on (job) up)
@@ -38,19 +38,19 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has a problem with {{ $labels.check }}. jangada doctor says what to do."
+          summary: "{{ $labels.instance }} reports a problem in its {{ $labels.check }} health check. Run jangada doctor for details and advice."
       - alert: JangadaHealthWarning
         expr: jangada_server_health{job=~".*jangada.*"} == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has a warning about {{ $labels.check }}. jangada doctor says what to do."
+          summary: "{{ $labels.instance }} reports a warning in its {{ $labels.check }} health check. Run jangada doctor for details and advice."
       - alert: JangadaNoLeader
         expr: etcd_server_has_leader{job=~".*jangada.*"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} knows no leader. Run jangada doctor."
+          summary: "{{ $labels.instance }} has no leader. Run jangada doctor."
       # Split brain. Only Prometheus may reach both sides. After an election, two leaders can appear for one scrape interval.
       - alert: JangadaTwoLeaders
         expr: count by (job) (max by (job, instance) (etcd_server_is_leader{job=~".*jangada.*"}) == 1) > 1
@@ -63,13 +63,13 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Split brain: only some members of {{ $labels.job }} were restored or forced. Run jangada doctor with the endpoints of all members."
+          summary: "Split brain: only some members of {{ $labels.job }} were restored from a snapshot or started with --force-new-cluster. Run jangada doctor with the endpoints of all members."
       - alert: JangadaManyElections
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*jangada.*"}[15m])) > 4
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The leader of {{ $labels.job }} changes often. Check disks, processors and the network."
+          summary: "The leader of {{ $labels.job }} changes often. Check the members' disks, CPU load and network."
       - alert: JangadaMemberLags
         expr: >-
           max by (job) (etcd_server_proposals_committed_total{job=~".*jangada.*"} offset 2m)
@@ -77,32 +77,32 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is over two minutes behind. Check its disk and its network."
+          summary: "{{ $labels.instance }} is over two minutes behind in applying committed entries. Check its disk and network."
       - alert: JangadaStandbyLags
         expr: min by (job) (jangada_server_standby_lag_seconds{job=~".*jangada.*"}) > 300
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The standby {{ $labels.job }} is over five minutes behind its source. Check jangada migrate follow."
+          summary: "The standby cluster {{ $labels.job }} is over five minutes behind its source cluster. Check that jangada migrate follow is running, and read its output."
       - alert: JangadaSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*jangada.*"}[5m])) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.instance }} takes over 500 ms for a write. Give the log a faster disk."
+          summary: "The p99 WAL fsync latency of {{ $labels.instance }} is over 500 ms. Put the WAL on a faster disk."
       - alert: JangadaQuotaNearlyUsed
         expr: etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*jangada.*"} / (etcd_server_quota_backend_bytes > 0) > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses over 80 % of its quota. Compact the history, or raise --quota-backend-bytes."
+          summary: "{{ $labels.instance }} uses over 80 % of its database quota. Compact the history, or raise --quota-backend-bytes."
       # The quota does not limit the files.
       - alert: JangadaDiskNearlyFull
         expr: min by (job, instance) (jangada_disk_available_bytes{job=~".*jangada.*"} / jangada_disk_size_bytes) < 0.15
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Less than 15 % of a disk of {{ $labels.instance }} is free. Enlarge it, or compact the history."
+          summary: "A disk of {{ $labels.instance }} has less than 15 % free space. Enlarge the disk, or compact the history."
       - alert: JangadaCallsFail
         expr: >-
           sum by (job, instance) (rate(grpc_server_handled_total{job=~".*jangada.*", grpc_type="unary",
@@ -118,19 +118,19 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Requests to {{ $labels.instance }} wait a second or more in the lane {{ $labels.lane }}. jangada top shows the heaviest clients."
+          summary: "Requests to {{ $labels.instance }} wait a second or more in the {{ $labels.lane }} queue. Run jangada top to see the heaviest clients."
       # etcd's Go client does not retry these, so one refusal counts.
       - alert: JangadaClientsRefused
         expr: increase(jangada_scheduler_refusals_total{job=~".*jangada.*"}[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has refused requests in the lane {{ $labels.lane }}. Its log names the client."
+          summary: "{{ $labels.instance }} refused requests because of load ({{ $labels.lane }}). Check its log for the client with the most refusals."
       - alert: JangadaFewOpenFilesLeft
         expr: process_open_fds{job=~".*jangada.*"} / process_max_fds > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} will soon refuse connections. Raise its limit on open files."
+          summary: "{{ $labels.instance }} uses over 80 % of its open file limit, and may soon refuse connections. Raise the limit."
   # These rules judge a job, not its instances: a new pod has a new address, and a second command may stand by.
   - name: jangada-backup
     rules:
@@ -145,13 +145,13 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.job }} cannot restore the last minutes. Check that jangada backup run is running, and read its log."
+          summary: "The backup {{ $labels.job }} is out of date, so recent writes may not be restorable. Check that jangada backup run is running, and read its log."
       - alert: JangadaBackupHasNoSnapshot
         expr: max by (job) (max_over_time(jangada_backup_restorable_timestamp_seconds[10m])) == 0
         for: 1h
         labels: {severity: critical}
         annotations:
-          summary: "The chain of {{ $labels.job }} has had no snapshot for an hour, so you cannot restore it. Read the backup's log."
+          summary: "The backup {{ $labels.job }} has not stored its base snapshot after an hour, so the changes that it is recording cannot be restored yet. Read the backup's log."
       - alert: JangadaBackupSnapshotOverdue
         expr: >-
           time() - max by (job) (max_over_time(jangada_backup_snapshot_timestamp_seconds[10m]) > 0)
@@ -165,13 +165,13 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} has had failures for half an hour. Read the backup's log."
+          summary: "The backup {{ $labels.job }} has failed repeatedly for half an hour. Read the backup's log."
       # The 10m cover a restart, after which the process reports 0 until it has listed the destination.
       - alert: JangadaBackupLostHistory
         expr: max by (job) (max_over_time(jangada_backup_incomplete_chains[10m])) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.job }} has lost files before they expired. Run jangada backup verify, and look for a lifecycle rule or a clean-up job."
+          summary: "Files of the backup {{ $labels.job }} disappeared before their retention period was over. Run jangada backup verify, and look for a bucket lifecycle rule or a cleanup job that deletes them."
       # A process finds most gaps before its first scrape, so jangada_backup_gaps_total would show no increase.
       - alert: JangadaBackupNewChain
         expr: >-
@@ -179,4 +179,4 @@ groups:
           > max by (job) (max_over_time(jangada_backup_restorable_chain[1d] offset 30m) > 0)
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} has begun a new chain, and may lack some moments. jangada backup list shows which, and why."
+          summary: "The backup {{ $labels.job }} started over from a new snapshot, so its history may have a gap. Run jangada backup list to see the gap and its cause."
