@@ -81,7 +81,8 @@ class DoctorAccessTest {
             assertThat(server.run("doctor", "--user=nobody:wrong").exitCode()).isEqualTo(2);
 
             Files.delete(damaged);
-            assertThat(await(() -> server.run("doctor", "--user=nobody:n"), "1 of 1 answer"))
+            assertThat(
+                    await(() -> server.run("doctor", "--user=nobody:n"), "1 of 1 members respond"))
                     .doesNotContain("set aside");
         }
     }
@@ -116,7 +117,7 @@ class DoctorAccessTest {
 
             await(() -> doctor(urls.getFirst(), "--user=root:r"), "problem quorum",
                     "After the loss of a majority",
-                    "A log-in with a password needs a majority");
+                    "A password login works only while a majority");
         } finally {
             servers.forEach(EtcdServer::close);
         }
@@ -140,18 +141,19 @@ class DoctorAccessTest {
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=m1=" + peer + ",m2=http://127.0.0.1:" + ports.get(2));
         try {
-            await(doctor, "does not serve clients yet", "m1 knows no leader",
+            await(doctor, "does not serve clients yet", "m1 has no leader",
                     "m1 is not connected to", "refused",
-                    "warning certificates the certificate CN=m1,O=test of m1 for clients expires at");
+                    "warning certificates the certificate CN=m1,O=test that m1 presents to clients expires at");
 
             Files.writeString(files.keyFile(), "half a key");
-            await(doctor, "have changed and are no good", "the certificate CN=m1,O=test of m1");
+            await(doctor, "have changed and cannot be loaded",
+                    "the certificate CN=m1,O=test that m1 presents");
 
             PeerTls renewed = authority.mutual("renewed", "127.0.0.1");
             Files.write(files.certificateFile(), Files.readAllBytes(renewed.certificateFile()));
             Files.write(files.keyFile(), Files.readAllBytes(renewed.keyFile()));
-            assertThat(await(doctor, "the certificate CN=renewed,O=test of m1"))
-                    .doesNotContain("no good");
+            assertThat(await(doctor, "the certificate CN=renewed,O=test that m1 presents"))
+                    .doesNotContain("cannot be loaded");
         } finally {
             server.close();
         }

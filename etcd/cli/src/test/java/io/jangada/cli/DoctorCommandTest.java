@@ -47,7 +47,8 @@ class DoctorCommandTest {
     void aSoundMachinePassesAndKeepsNoFile() throws IOException {
         Program.Result result = doctorServer();
         assertThat(problems(result)).isEmpty();
-        assertThat(result.output()).containsSubsequence("flags", "has no member yet", "directory",
+        assertThat(result.output()).containsSubsequence("flags", "has no member data yet",
+                "directory",
                 "space",
                 "fsync", "clock", "open files", "ports", "names");
         assertThat(folder).isEmptyDirectory();
@@ -65,9 +66,9 @@ class DoctorCommandTest {
             String report = server.run("doctor").output();
             assertThat(report.lines()).as("only this machine may be slow or full")
                     .allMatch(line -> line.matches("(ok | |warning +(fsync|pauses|disk) ).*"));
-            assertThat(report).containsSubsequence("1 of 1 answer", "m1 leads",
+            assertThat(report).containsSubsequence("1 of 1 members respond", "m1 is the leader",
                     "lag",
-                    "space", "alarms", "versions", "all agree with this machine");
+                    "space", "alarms", "versions", "clocks agree with this machine");
             assertThat(problems(doctorServer(server.flags())))
                     .anyMatch(line -> line.contains("in use by another process"))
                     .filteredOn(line -> line.endsWith("address already in use")).hasSize(2);
@@ -123,8 +124,8 @@ class DoctorCommandTest {
     void aLoopbackAddressAmongOtherMachinesIsAWarning() throws IOException {
         assertThat(doctorServer("--initial-advertise-peer-urls=http://192.0.2.1:1",
                 "--initial-cluster=m1=http://192.0.2.1:1,m2=http://192.0.2.2:1").output())
-                .contains("leads to 127.0.0.1, which other machines cannot reach",
-                        "2 voters survive no more");
+                .contains("resolves to 127.0.0.1, which other machines cannot reach",
+                        "2 voters tolerates no more");
     }
 
     @Tag("thorough")
@@ -138,11 +139,11 @@ class DoctorCommandTest {
         assertThat(problems(accepted)).isEmpty();
         assertThat(accepted.output()).as("it is valid for a day")
                 .containsPattern("warning +certificates +the certificate .* expires at")
-                .containsPattern("warning +certificates +the authority CN=ours .* expires at");
+                .containsPattern("warning +certificates +the CA CN=ours .* expires at");
         assertThat(problem(ours.mutual("named", "elsewhere"), ours))
                 .contains("is not for 127.0.0.1");
         assertThat(problem(ours.expired("old", "127.0.0.1"), ours)).contains("expired");
-        assertThat(problem(good, theirs)).contains("peers will refuse it");
+        assertThat(problem(good, theirs)).contains("peers will refuse this member's certificate");
         assertThat(problems(
                 withPeerFiles(good.certificateFile(), ours.mutual("other").keyFile(), ours)))
                 .singleElement().asString().contains("other-key.pem");

@@ -67,7 +67,7 @@ class RowsOfSplitsIT {
             twin.put("side", "twin");
         }
 
-        assertProblemInEitherOrder(scene, first, twin, "has leader " + first.id());
+        assertProblemInEitherOrder(scene, first, twin, "reports leader " + first.id());
     }
 
     @Row("this cluster is a standby, and refuses writes")

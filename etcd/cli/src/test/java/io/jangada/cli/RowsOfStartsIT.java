@@ -170,7 +170,8 @@ class RowsOfStartsIT {
         Host registry = scene.host("registry").serve();
         registry.put(SIZE, "1");
         Host first = discovering(scene, registry);
-        assertThat(scene.doctorServer(first).output()).contains("nobody refuses this member");
+        assertThat(scene.doctorServer(first).output())
+                .contains("no peer or discovery registry rejected this member");
         assertThat(registry.run("get", "/", "--prefix", "--keys-only").strip())
                 .as("the doctor registers nobody").isEqualTo(SIZE);
         first.serve();

@@ -230,7 +230,7 @@ final class Scene {
         List<String> faults = report.lines()
                 .filter(line -> !line.startsWith("ok ") && !line.startsWith(" ")).toList();
         if (words.isEmpty()) {
-            return report.contains(" answer") && faults.stream()
+            return report.contains(" members respond") && faults.stream()
                     .allMatch(line -> OF_THIS_MACHINE.matcher(line).matches());
         }
         return faults.stream()

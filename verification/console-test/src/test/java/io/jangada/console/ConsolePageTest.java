@@ -125,7 +125,7 @@ class ConsolePageTest {
         assertThat(page.locator(".member")).hasCount(5);
         assertThat(page.locator(".member").first()).containsText(SCRIPT + " learner");
         assertThat(page.locator(".member[data-member=old]"))
-                .containsText(Pattern.compile("Jangada 0.2.*does not report its entries"));
+                .containsText(Pattern.compile("Jangada 0.2.*does not report its log entries"));
         assertThat(page.locator(".message.live")).hasCount(5);
         assertThat(page.locator("main script")).hasCount(0);
         screenshot(page, "overview-five");

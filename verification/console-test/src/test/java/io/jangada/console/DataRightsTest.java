@@ -97,7 +97,7 @@ class DataRightsTest {
         assertThat(page.getByText("You do not have write permission for this key.")).isVisible();
 
         button(page, "Watch").click();
-        assertThat(page.getByText("Nothing yet.")).isVisible();
+        assertThat(page.getByText("No changes yet.")).isVisible();
         button(page, "shop/").click();
         button(page, "price").click();
         page.getByLabel("New value").fill("new");

@@ -269,7 +269,7 @@ class DataViewTest {
         keys.put(key, SCRIPT);
         Page page = open();
         button(page, "Watch").click();
-        assertThat(page.getByText("Nothing yet.")).isVisible();
+        assertThat(page.getByText("No changes yet.")).isVisible();
         openKey(page, key);
         assertThat(page.locator("pre")).hasText(SCRIPT);
         button(page, "History").click();

@@ -16,10 +16,11 @@ import picocli.CommandLine.Mixin;
 @Command(name = "doctor", description = {
     "Diagnose a cluster, or a member before it starts, and suggest fixes.",
     "",
-    "jangada doctor               the cluster: quorum, peers, lag, disks, space, alarms,",
+    "jangada doctor               checks a running cluster: quorum, peers, lag, disks, space, alarms,",
     "                             certificates, pauses, versions, load, clocks, split brain, standby",
-    "jangada doctor server FLAGS  this machine, for a member with these flags and variables:",
-    "                             data, disk, clock, open files, ports, names, certificates, cluster",
+    "jangada doctor server FLAGS  checks that a member can start on this machine with these flags",
+    "                             and environment variables: data, disk, clock, open files, ports,",
+    "                             host names, certificates, and whether the cluster accepts it",
     "",
     "Exit code: 0 if healthy, 1 for a problem, 3 for warnings only."}, mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {

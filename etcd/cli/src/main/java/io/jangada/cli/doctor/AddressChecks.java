@@ -50,7 +50,8 @@ final class AddressChecks {
         try {
             var unusedExpiry = preflight.peerCertificate();
             new StartRehearsal(preflight.config()).checkJoining();
-            return List.of(Finding.ok("cluster", "nobody refuses this member"));
+            return List.of(
+                    Finding.ok("cluster", "no peer or discovery registry rejected this member"));
         } catch (IOException | CertificateException unusable) {
             return List.of(); // The check of the certificates reports it, and nobody would answer.
         } catch (StartException refused) {
@@ -88,7 +89,8 @@ final class AddressChecks {
         if (isFirstStart && addresses.values().stream().allMatch(Optional::isPresent)) {
             initialCluster().ifPresent(found::add);
         }
-        return Findings.or(found, Finding.ok("names", "all advertised URLs have an address"));
+        return Findings.or(found,
+                Finding.ok("names", "the host names of all advertised URLs resolve"));
     }
 
     private static Optional<InetAddress> lookUp(ServerUrl url) {
@@ -102,15 +104,15 @@ final class AddressChecks {
     private static Optional<Finding> name(ServerUrl url, @Nullable InetAddress address,
             boolean spansMachines) {
         if (address == null) {
-            return Optional.of(Finding.warning("names", url + " has no address",
-                    "Correct the name, or add it to the DNS. The members wait for it."));
+            return Optional.of(Finding.warning("names", "cannot resolve the host name of " + url,
+                    "Correct the name, or add it to the DNS. The members keep retrying until it resolves."));
         }
         boolean isLocal = address.isLoopbackAddress() || address.isAnyLocalAddress();
         return isLocal && spansMachines
                 ? Optional.of(Finding.warning("names",
-                        url + " leads to " + address.getHostAddress()
+                        url + " resolves to " + address.getHostAddress()
                                 + ", which other machines cannot reach",
-                        "Advertise an address of this machine that the others can reach."))
+                        "Advertise an address of this machine that the other machines can reach."))
                 : Optional.empty();
     }
 

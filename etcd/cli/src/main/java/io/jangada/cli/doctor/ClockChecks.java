@@ -35,18 +35,22 @@ final class ClockChecks {
 
     static List<Finding> run(Path walDir, Instant now, String source) {
         List<Finding> found = new ArrayList<>();
-        String fact = "the time is " + now.truncatedTo(ChronoUnit.SECONDS);
-        String advice = "Set the clock, and keep it right with NTP.";
+        String fact = "the system time is " + now.truncatedTo(ChronoUnit.SECONDS);
+        String advice = "Set the clock, and keep it synchronized with NTP.";
         Instant written = written(walDir);
         if (now.isBefore(EARLIEST)) {
-            found.add(Finding.problem("clock", fact + ", before this program was made", advice));
+            found.add(Finding.problem("clock", fact + ", which is before this program was released",
+                    advice));
         } else if (written.isAfter(now.plus(STEP_BACK_MAX))) {
-            found.add(Finding.warning("clock", fact + ", but the log was written at "
-                    + written.truncatedTo(ChronoUnit.SECONDS), advice));
+            found.add(Finding.warning("clock",
+                    fact + ", but the WAL directory was modified later, at "
+                            + written.truncatedTo(ChronoUnit.SECONDS),
+                    advice));
         }
         if (POOR_SOURCES.contains(source)) {
-            found.add(Finding.warning("clock", "the kernel's source of time is " + source,
-                    "Each request reads the clock. Choose tsc or the hypervisor's clock in "
+            found.add(Finding.warning("clock",
+                    "the kernel's clock source is " + source + ", which is slow or imprecise",
+                    "The member reads the clock for every request. Select tsc or the hypervisor's clock in "
                             + SOURCE));
         }
         return Findings.or(found, Finding.ok("clock", fact));

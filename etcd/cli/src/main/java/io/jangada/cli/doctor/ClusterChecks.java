@@ -40,10 +40,10 @@ public record ClusterChecks(Survey survey) {
             .concat(Stream.of(Check.values()).map(Check::label), Stream.of(CLOCK)).toList();
     /** The good news for the checks that need the judgement of each member. */
     private static final Map<Check, String> JUDGED_WELL = Map.of(
-            Check.PEERS, "no connection between members fails",
-            Check.DISK, "all have room",
-            Check.FSYNC, "none was slow in the last minute",
-            Check.PAUSES, "no process stood still in the last minute");
+            Check.PEERS, "no member reports a failed peer connection",
+            Check.DISK, "all members have enough free disk space",
+            Check.FSYNC, "no fsync was slow in the last minute",
+            Check.PAUSES, "no member's process paused in the last minute");
 
     /** The results of all checks that the survey allows. */
     public Findings findings() {
@@ -51,9 +51,10 @@ public record ClusterChecks(Survey survey) {
                 status -> GoText.id(status.getHeader().getClusterId()));
         if (clusters.size() > 1) {
             return new Findings(List.of(Finding.problem("members",
-                    "they belong to different clusters: " + clusters,
+                    "the members belong to different clusters: " + clusters,
                     "Correct --endpoints. If these should be one cluster, save a backup of each, and find out which"
-                            + " one has your data. Then stop the others, move their directories away, and add them"
+                            + " one has your data. Then stop the members of the other clusters, move their data"
+                            + " directories away, and add them"
                             + " with jangada member add.")));
         }
         List<Finding> split = splitBrain();
@@ -111,7 +112,8 @@ public record ClusterChecks(Survey survey) {
                 : List.of(Finding.warning(Check.STANDBY.label(),
                         "the cluster is a standby of cluster " + GoText.id(survey.source())
                                 + ", and refuses all writes",
-                        "Send writes to that cluster. To open this one instead: jangada migrate switch"));
+                        "Send writes to that cluster. To make this cluster the writable one instead, run: jangada"
+                                + " migrate switch"));
     }
 
     private List<Report> reports() {
@@ -126,21 +128,23 @@ public record ClusterChecks(Survey survey) {
         for (Silent one : new TreeMap<>(survey.silent()).values()) {
             if (one.isConnected()) {
                 found.add(Finding.problem("members", one.why(),
-                        "The member runs, but does not tell its status. With authentication, give --user or --cert."
-                                + " A log-in with a password needs a majority, and room on its disks."));
+                        "The member is running, but did not return its status. If authentication is enabled, pass"
+                                + " --user or --cert. A password login works only while a majority of the members"
+                                + " is running and has free disk space."));
             } else if (one.report().isPresent()) {
                 found.add(Finding.problem("members",
                         "the member does not serve clients yet: " + one.why(),
-                        "It waits for a leader, or catches up."));
+                        "The member is waiting for a leader or catching up. Check that a majority of the members is running."));
             } else {
                 found.add(
-                        Finding.problem("members", one.why(), "Check --endpoints and the flags for"
-                                + " TLS. To check a member before it starts: jangada doctor server FLAGS"));
+                        Finding.problem("members", one.why(),
+                                "Check --endpoints and the TLS flags. To check a"
+                                        + " member before it starts: jangada doctor server FLAGS"));
             }
         }
         if (!survey.seen().isEmpty()) {
-            found.add(Finding.warning("members", "no member that answers tells the list of members",
-                    "A learner does not tell it. Add a voter to --endpoints."));
+            found.add(Finding.warning("members", "no reachable member returned the member list",
+                    "Learners do not serve the member list. Add a voter to --endpoints."));
         }
         return found;
     }
@@ -158,8 +162,8 @@ public record ClusterChecks(Survey survey) {
         Map<String, Silent> unlisted = new TreeMap<>(survey.silent());
         survey.members().forEach(member -> member.getClientURLsList().forEach(unlisted::remove));
         return unlisted.values().stream().map(one -> Finding.warning("members",
-                "an endpoint outside the list of members does not answer: " + one.why(),
-                "Correct --endpoints. If a former member was there, make sure that it has stopped."))
+                "an endpoint that is not in the member list does not respond: " + one.why(),
+                "Correct --endpoints. If a former member ran at that address, make sure that it has stopped."))
                 .toList();
     }
 
@@ -170,26 +174,27 @@ public record ClusterChecks(Survey survey) {
         Optional<Silent> silent = member.getClientURLsList().stream()
                 .flatMap(url -> Optional.ofNullable(survey.silent().get(url)).stream()).findFirst();
         String why = silent.map(Silent::why)
-                .orElse(member.getClientURLsList() + " leads to another member");
+                .orElse(member.getClientURLsList() + " is the address of a different member");
         if (reports().stream().anyMatch(report -> report.member() == member.getID())
                 || silent.filter(Silent::isConnected).isPresent()) {
-            return Finding.warning("members", name + " runs, but does not serve this client"
-                    + silent.map(one -> ": " + one.why()).orElse(" yet"),
-                    "Read its log, unless another finding says why.");
+            return Finding.warning("members",
+                    name + " is running, but does not serve doctor's requests"
+                            + silent.map(one -> ": " + one.why()).orElse(" yet"),
+                    "If no other finding explains this, check the member's log.");
         }
         if (member.getName().isEmpty()) {
             return isSpare
                     ? Finding.warning("members", name + " was added, but has never started",
                             "Start it, or remove it: jangada member remove " + name)
                     : Finding.warning("members",
-                            name + " has not told its name and its client URLs",
-                            "Start it, and keep its directory.");
+                            name + " has not published its name and client URLs, so doctor cannot contact it",
+                            "Start the member, and do not delete its data directory.");
         }
-        return Finding.warning("members", name + " does not answer: " + why,
-                "Start it, or read its log; jangada doctor server FLAGS says why it does not start. "
+        return Finding.warning("members", name + " does not respond: " + why,
+                "Start the member, or check its log. If it fails to start, run jangada doctor server FLAGS on its machine. "
                         + (isSpare
-                                ? "If its disk is lost, start it with an empty directory."
-                                : "Keep its directory: it may have writes that the others lack."));
+                                ? "If its disk is lost, start it with an empty data directory."
+                                : "Keep its data directory, which may hold writes that no other member has."));
     }
 
     /** Whether a leader answers, and has had a majority for a read and a write. */
@@ -210,25 +215,25 @@ public record ClusterChecks(Survey survey) {
         if (survey.writeRefusal().equals(EtcdError.NO_SPACE.status().getDescription())) {
             found.add(Finding.problem("disk",
                     "the cluster refuses writes, because disks are full: " + survey.writeRefusal(),
-                    "Make room on the disks of the members. They go on by themselves."));
+                    "Free up space on the members' disks. Writes then resume automatically."));
         } else if (!survey.writeRefusal().isEmpty()) {
-            found.add(Finding.problem("quorum", "a write fails: " + survey.writeRefusal(),
-                    "Check the disks and the load of the members, and try again."));
+            found.add(Finding.problem("quorum", "a test write failed: " + survey.writeRefusal(),
+                    "Check the disks and the load of the members, and run jangada doctor again."));
         }
         return found;
     }
 
     private Finding failedRead(long voters) {
-        String fact = "a linearizable read fails: " + survey.refusal();
+        String fact = "a linearizable read failed: " + survey.refusal();
         long answering = survey.seen().stream().filter(one -> !one.status().getIsLearner()).count();
         if (survey.seen().stream().anyMatch(one -> one.status().getLeader() == one.id())) {
             return Finding.problem("quorum", fact,
-                    "There is a leader. Check its disk and its load, and try again.");
+                    "The cluster has a leader. Check the leader's disk and load, and run jangada doctor again.");
         }
         if (answering <= voters / 2) {
             return Finding.problem("quorum",
                     fact + "; no majority: " + answering + " of the " + voters
-                            + " voters " + (answering == 1 ? "answers" : "answer") + ", and "
+                            + " voters responded, but "
                             + (voters / 2 + 1) + " are needed",
                     QuorumFacts.WAY_OUT);
         }
@@ -238,7 +243,8 @@ public record ClusterChecks(Survey survey) {
 
     static Finding evenVoters(long count) {
         return Finding.warning("quorum",
-                count + " voters survive no more failures than " + (count - 1),
+                "a cluster of " + count + " voters tolerates no more failures than a cluster of "
+                        + (count - 1),
                 "Use an odd number of voters.");
     }
 
@@ -283,7 +289,8 @@ public record ClusterChecks(Survey survey) {
         Map<String, List<String>> versions = namesBy(StatusResponse::getVersion);
         return versions.size() <= 1
                 ? List.of()
-                : List.of(Finding.warning("versions", "they differ: " + versions,
+                : List.of(Finding.warning("versions",
+                        "the members report different etcd API versions: " + versions,
                         "Finish the upgrade, one member at a time."));
     }
 
@@ -292,14 +299,17 @@ public record ClusterChecks(Survey survey) {
         for (Seen one : survey.seen()) {
             one.ahead().filter(ahead -> ahead.abs().compareTo(CLOCK_DIFFERENCE_MAX) > 0)
                     .ifPresent(ahead -> found.add(Finding.warning(CLOCK,
-                            name(one.id()) + " is " + ahead.abs().toSeconds() + " s "
+                            "the clock of " + name(one.id()) + " is " + ahead.abs().toSeconds()
+                                    + " s "
                                     + (ahead.isNegative() ? "behind" : "ahead of")
-                                    + " this machine",
-                            "Keep all clocks right with NTP: certificates and tokens depend on them.")));
+                                    + " this machine's clock",
+                            "Synchronize all clocks with NTP, because the validity of certificates and tokens"
+                                    + " depends on them.")));
         }
         return survey.seen().stream().allMatch(one -> one.ahead().isEmpty())
                 ? List.of()
-                : Findings.or(found, Finding.ok(CLOCK, "all agree with this machine"));
+                : Findings.or(found,
+                        Finding.ok(CLOCK, "the members' clocks agree with this machine's clock"));
     }
 
     private Map<String, List<String>> namesBy(Function<StatusResponse, String> property) {
@@ -321,17 +331,20 @@ public record ClusterChecks(Survey survey) {
                 .orElseThrow();
         List<Finding> news = new ArrayList<>(List.of(
                 Finding.ok("members",
-                        survey.members().size() + " of " + survey.members().size() + " answer"),
+                        survey.members().size() + " of " + survey.members().size()
+                                + " members respond"),
                 Finding.ok("lag",
-                        "at most " + survey.seen().stream().mapToLong(this::behind).max().orElse(0)
+                        "the largest lag is "
+                                + survey.seen().stream().mapToLong(this::behind).max().orElse(0)
                                 + " entries"),
-                Finding.ok("space", "the largest database has "
+                Finding.ok("space", "the largest database is "
                         + GoText.size(
                                 all.stream().mapToLong(StatusResponse::getDbSize).max().orElse(0))),
-                Finding.ok("versions", "all have the API of etcd " + newest.getVersion())));
+                Finding.ok("versions",
+                        "all members serve the API of etcd " + newest.getVersion())));
         if (newest.getLeader() != 0) {
             news.add(Finding.ok("quorum",
-                    name(newest.getLeader()) + " leads in term " + newest.getRaftTerm()));
+                    name(newest.getLeader()) + " is the leader in term " + newest.getRaftTerm()));
         }
         if (survey.refusal().isEmpty()) {
             news.add(Finding.ok("alarms", "none"));
@@ -343,7 +356,8 @@ public record ClusterChecks(Survey survey) {
                     .map(Report.Expiry::notAfter)
                     .min(Comparator.naturalOrder())
                     .ifPresent(first -> news
-                            .add(Finding.ok("certificates", "the first expires at " + first)));
+                            .add(Finding.ok("certificates",
+                                    "the next certificate to expire is valid until " + first)));
         }
         return List.copyOf(news);
     }
@@ -355,7 +369,8 @@ public record ClusterChecks(Survey survey) {
                 ? List.of()
                 : List.of(Finding.ok("scope",
                         "disks, peers, pauses and certificates of " + String.join(", ", names)
-                                + " are not checked: no judgement came, as from etcd or an earlier release"));
+                                + " were not checked, because no health report was received (etcd and early"
+                                + " Jangada releases do not send one)"));
     }
 
     /** The member's name; its ID if it has none yet. */

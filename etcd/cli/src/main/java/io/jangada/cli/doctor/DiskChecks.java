@@ -44,8 +44,8 @@ record DiskChecks(ServerConfig config) {
             for (Path directory : List.of(data, log)) {
                 if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
                     return List.of(Finding.problem("directory",
-                            directory + " is not a directory that this user may write",
-                            "Create the directory, and make the member's user its owner."));
+                            directory + " is not a directory, or is not writable by this user",
+                            "Create the directory, and give ownership to the user that runs the member."));
                 }
             }
             FileStore store = Files.getFileStore(data);
@@ -56,8 +56,8 @@ record DiskChecks(ServerConfig config) {
             found.add(room(store.getUsableSpace(), config.quotaBackendBytes()));
             found.add(forces(probe(log), Duration.ofMillis(config.electionTimeoutMillis())));
         } catch (IOException failed) {
-            found.add(Finding.problem("directory", "the disk fails: " + failed.getMessage(),
-                    "Look for errors in the kernel's log, and for a full or read-only disk."));
+            found.add(Finding.problem("directory", "the disk test failed: " + failed.getMessage(),
+                    "Check the kernel log for I/O errors, and check whether the disk is full or read-only."));
         }
         return List.copyOf(found);
     }
@@ -72,7 +72,7 @@ record DiskChecks(ServerConfig config) {
     static Finding fileSystem(Path directory, String type) {
         String fact = directory + " is on " + type;
         if (IN_MEMORY.contains(type)) {
-            return Finding.warning("directory", fact + ", which a reboot empties",
+            return Finding.warning("directory", fact + ", so a reboot erases the data",
                     "Use a disk, unless this is a test.");
         }
         return REMOTE.contains(type)
@@ -82,14 +82,14 @@ record DiskChecks(ServerConfig config) {
     }
 
     static Finding room(long freeBytes, long quotaBytes) {
-        String fact = GoText.size(freeBytes) + " are free";
+        String fact = GoText.size(freeBytes) + " of disk space is free";
         if (freeBytes < ROOM_BYTES_MIN) {
             return Finding.problem("space", fact, "Free some space, or use a larger disk.");
         }
         long wantedBytes = (long) (STATE_COPIES * (double) Math.max(0, quotaBytes) + LOG_BYTES);
         return freeBytes < wantedBytes
                 ? Finding.warning("space",
-                        fact + ", and the member may need " + GoText.size(wantedBytes),
+                        fact + ", but the member may need up to " + GoText.size(wantedBytes),
                         "Use a larger disk, or lower --quota-backend-bytes.")
                 : Finding.ok("space", fact);
     }
@@ -114,10 +114,11 @@ record DiskChecks(ServerConfig config) {
     static Finding forces(List<Duration> times, Duration electionTimeout) {
         List<Duration> sorted = times.stream().sorted().toList();
         Duration slow = sorted.get(Math.ceilDiv(sorted.size() * 99, 100) - 1);
-        String fact = String.format(Locale.ROOT, "half of %d forces took %.1f ms, 99 %% %.1f ms",
+        String fact = String.format(Locale.ROOT,
+                "fsync latency over %d test writes: p50 %.1f ms, p99 %.1f ms",
                 sorted.size(), sorted.get(sorted.size() / 2).toNanos() / 1e6, slow.toNanos() / 1e6);
-        String advice = "Each write waits for this. Use an SSD, or give the log its own disk with"
-                + " --wal-dir; aim for " + FORCE_TIME_MAX.toMillis() + " ms.";
+        String advice = "Every write waits for an fsync. Use an SSD, or give the log its own disk with"
+                + " --wal-dir; aim for a p99 of at most " + FORCE_TIME_MAX.toMillis() + " ms.";
         if (slow.compareTo(electionTimeout) >= 0) {
             return Finding.problem("fsync", fact, advice);
         }

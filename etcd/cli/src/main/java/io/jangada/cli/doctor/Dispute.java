@@ -21,12 +21,13 @@ public record Dispute(Seen behind, Seen ahead, boolean isProven) {
                         "split brain: two leaders under one cluster ID: " + views,
                         OriginFacts.WAY_OUT)
                 : Finding.warning("quorum", "members disagree on the leader: " + views,
-                        "The first has confirmed no read, so it may have missed an election. Run jangada doctor"
+                        "The first member may only have missed an election: doctor could not confirm that it has a"
+                                + " quorum. Run jangada doctor"
                                 + " again, with the endpoints of all voters.");
     }
 
     private static String view(Seen member) {
-        return member.endpoint() + " has leader " + GoText.id(member.status().getLeader())
+        return member.endpoint() + " reports leader " + GoText.id(member.status().getLeader())
                 + " in term " + member.status().getRaftTerm() + " at index "
                 + member.status().getRaftIndex();
     }

@@ -59,7 +59,7 @@ public final class StartChecks {
         found.addAll(Findings.or(notes.stream()
                 .filter(note -> !note.startsWith(FlagValues.USING_FILE))
                 .map(note -> Finding.warning("flags", note, "Correct the setting, or remove it."))
-                .toList(), Finding.ok("flags", "the member accepts them")));
+                .toList(), Finding.ok("flags", "all flags are valid")));
     }
 
     private Findings machine(boolean forces) {
@@ -81,8 +81,8 @@ public final class StartChecks {
         } catch (StartException | IOException unusable) {
             found.add(Finding.problem("data",
                     FileErrors.message(unusable, config.dataDir(), config.walDir()),
-                    "Give each member its own --data-dir, and run this check as the member's user."
-                            + " If the member runs, check it with: jangada doctor"));
+                    "Give each member its own --data-dir, and run this check as the user that runs the member. If"
+                            + " the member is already running, check it with: jangada doctor"));
             return false;
         }
         try {
@@ -93,8 +93,8 @@ public final class StartChecks {
                     new StartRehearsal(preflight.config()).checkData().stream()
                             .map(StartChecks::loss).toList(),
                     Finding.ok("data", config.dataDir() + (isFirstStart
-                            ? " has no member yet"
-                            : " has a member, which will ignore the --initial-... flags"))));
+                            ? " has no member data yet"
+                            : " already has member data, so the member will ignore the --initial-... flags"))));
         } catch (StartException refused) {
             found.add(refusal("data", refused));
         }
@@ -103,23 +103,25 @@ public final class StartChecks {
 
     private static Finding loss(String what) {
         return Finding.warning("data", what,
-                "Check the disk. The member starts, sets that data aside, and gets it from the"
-                        + " others, which must run.");
+                "Check the disk. The member will start, set the corrupt data aside, and recover it from the other"
+                        + " members, which must be running.");
     }
 
     static Finding refusal(String check, StartException refused) {
         return Finding.problem(check, String.valueOf(refused.getMessage()),
-                "A start ends with this line. See docs/server/troubleshooting.md: \"The member does not"
+                "The member would fail to start with this error. See docs/server/troubleshooting.md: \"The member does not"
                         + " start\".");
     }
 
     static Finding files(int connectionsPossible, int connectionsMax) {
         return connectionsPossible >= connectionsMax
-                ? Finding.ok("open files", "enough for " + connectionsMax + " clients")
+                ? Finding.ok("open files",
+                        "the open file limit is high enough for " + connectionsMax + " clients")
                 : Finding.warning("open files",
-                        "the limit allows " + connectionsPossible + " clients, not "
+                        "the open file limit allows only " + connectionsPossible
+                                + " clients, but --max-client-connections is "
                                 + connectionsMax,
-                        "Raise it (ulimit -n, or LimitNOFILE of the service), or lower"
+                        "Raise the limit (ulimit -n, or LimitNOFILE in the systemd unit), or lower"
                                 + " --max-client-connections.");
     }
 
@@ -134,17 +136,17 @@ public final class StartChecks {
             if (expiry.isPresent()) {
                 List<Finding> dates = CertificateRule.judgeFiles(config.name(), side, files, clock)
                         .stream().map(Finding::of).toList();
-                found.addAll(Findings.or(dates, Finding.ok("certificates", "the one for "
+                found.addAll(Findings.or(dates, Finding.ok("certificates", "the certificate for "
                         + side + " expires at " + expiry.get().truncatedTo(ChronoUnit.SECONDS))));
             }
         } catch (IOException unusable) {
-            found.add(Finding.problem("certificates", "for " + side + ": " + unusable.getMessage(),
-                    "Name a PEM certificate and its unencrypted key that this user may read."));
+            found.add(Finding.problem("certificates",
+                    "cannot load the TLS files for " + side + ": " + unusable.getMessage(),
+                    "Specify a PEM certificate and its unencrypted key, both readable by this user."));
         } catch (CertificateException refused) {
             found.add(Finding.problem("certificates",
-                    side + " will refuse it: " + refused.getMessage(),
-                    "Get a new certificate from a trusted authority, with all advertised hosts"
-                            + " as alternative names."));
+                    side + " will refuse this member's certificate: " + refused.getMessage(),
+                    "Get a new certificate from a trusted CA, with all advertised hosts as subject alternative names."));
         }
     }
 }

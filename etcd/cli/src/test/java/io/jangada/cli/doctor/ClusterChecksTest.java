@@ -61,9 +61,9 @@ class ClusterChecksTest {
 
     @Test
     void aSilentMemberIsAWarningAndALostQuorumAProblem() {
-        assertThat(faults(List.of(), "")).containsExactly("WARNING m3 does not answer: refused");
+        assertThat(faults(List.of(), "")).containsExactly("WARNING m3 does not respond: refused");
         assertThat(faults(List.of(), "timeout"))
-                .contains("PROBLEM a linearizable read fails: timeout");
+                .contains("PROBLEM a linearizable read failed: timeout");
     }
 
     private static List<Finding> report(List<Survey.Seen> seen, List<Member> members,
@@ -87,7 +87,7 @@ class ClusterChecksTest {
             assertThat(found).filteredOn(one -> one.level() == Finding.Level.PROBLEM)
                     .singleElement().satisfies(one -> {
                         assertThat(one.fact()).endsWith(
-                                "no majority: 1 of the 3 voters answers, and 2 are needed");
+                                "no majority: 1 of the 3 voters responded, but 2 are needed");
                         assertThat(one.advice()).contains("After the loss of a majority");
                     });
         }
@@ -125,7 +125,7 @@ class ClusterChecksTest {
                         seen(status(3), Duration.ZERO)),
                 MEMBERS, "", "");
         assertThat(found).extracting(Finding::check).doesNotContain("disk", "fsync");
-        assertThat(found.getLast().fact()).contains("of m3 are not checked");
+        assertThat(found.getLast().fact()).contains("of m3 were not checked");
         assertThat(new Findings(found).exitCode()).isZero();
     }
 
@@ -157,7 +157,7 @@ class ClusterChecksTest {
                 MEMBERS.subList(0, 1), "", "", List.of(), List.of(), 0);
 
         assertThat(new ClusterChecks(survey).findings().all().getFirst()).asString()
-                .contains("WARNING", "outside the list of members", "url2: refused");
+                .contains("WARNING", "not in the member list", "url2: refused");
     }
 
     @Test
@@ -172,7 +172,7 @@ class ClusterChecksTest {
     @Test
     void aMemberThatIsCutOffLagsBehindTheLeader() {
         assertThat(faults(status(3).setLeader(0).setRaftIndex(4_999).setRaftAppliedIndex(4_999)))
-                .containsExactly("WARNING m3 knows no leader", "WARNING m3 is 5001 entries behind");
+                .containsExactly("WARNING m3 has no leader", "WARNING m3 is 5001 entries behind");
     }
 
     @Test
@@ -186,10 +186,12 @@ class ClusterChecksTest {
                 .containsExactly("WARNING m3 uses 80 B of its quota of 100 B");
         assertThat(faults(status(3).setDbSizeQuota(0))).isEmpty();
         assertThat(faults(status(3).setVersion("3.8.0")))
-                .containsExactly("WARNING they differ: {3.7.0=[m1, m2], 3.8.0=[m3]}");
+                .containsExactly(
+                        "WARNING the members report different etcd API versions: {3.7.0=[m1, m2], 3.8.0=[m3]}");
         assertThat(faults(
                 status(3).setHeader(ResponseHeader.newBuilder().setClusterId(8).setMemberId(3))))
-                .containsExactly("PROBLEM they belong to different clusters: {7=[m1, m2], 8=[m3]}");
+                .containsExactly(
+                        "PROBLEM the members belong to different clusters: {7=[m1, m2], 8=[m3]}");
     }
 
     @Test
@@ -200,7 +202,9 @@ class ClusterChecksTest {
                 List.of(seen(status(3),
                         Survey.ahead(Instant.EPOCH.plusSeconds(second), sent, answered))),
                 ""))
-                .containsExactly(List.of("WARNING m3 is 3 s behind this machine"), List.of(),
-                        List.of("WARNING m3 is 4 s ahead of this machine"));
+                .containsExactly(
+                        List.of("WARNING the clock of m3 is 3 s behind this machine's clock"),
+                        List.of(),
+                        List.of("WARNING the clock of m3 is 4 s ahead of this machine's clock"));
     }
 }

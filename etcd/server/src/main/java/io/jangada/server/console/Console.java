@@ -154,7 +154,8 @@ public final class Console {
         }
         Serving open = serving;
         if (open == null) {
-            answer.failed(Status.UNAVAILABLE.withDescription("the member is starting"));
+            answer.failed(Status.UNAVAILABLE
+                    .withDescription("the member is starting; try again shortly"));
             return;
         }
         open.access.identify(headers, caller -> {
@@ -195,7 +196,9 @@ public final class Console {
             if (failure == null) {
                 answer.json(text);
             } else {
-                answer.failed(Status.UNAVAILABLE.withDescription("the member does not answer"));
+                answer.failed(Status.UNAVAILABLE
+                        .withDescription("the member failed to collect the data for this"
+                                + " page; if this persists, check its log"));
             }
         });
     }

@@ -9,7 +9,7 @@ import {absence, roleOf} from "./members.js";
 /** @import {Cluster, ClusterEvent, Figures, View} from "./types.js" */
 
 /** @type {Record<string, string>} */
-const changes = {ADD_NODE: "became a voter", ADD_LEARNER_NODE: "became a learner", REMOVE_NODE: "was removed", UPDATE_NODE: "changed"};
+const changes = {ADD_NODE: "became a voter", ADD_LEARNER_NODE: "became a learner", REMOVE_NODE: "was removed", UPDATE_NODE: "was updated"};
 
 /**
  * @param {ClusterEvent} event

@@ -46,7 +46,7 @@ export function leasesPart({edits}) {
    */
   async function show(caption, ids) {
     const rows = await Promise.all(ids.map(row));
-    fill(list, rows.length === 0 ? h("p", null, "There are no leases.") : table(caption, ["Lease", "Left", "Keys", ...edits ? ["Change"] : []], rows));
+    fill(list, rows.length === 0 ? h("p", null, "There are no leases.") : table(caption, ["Lease", "TTL left", "Keys", ...edits ? ["Actions"] : []], rows));
   }
 
   /** @param {string} ID */

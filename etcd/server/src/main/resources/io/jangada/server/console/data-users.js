@@ -32,11 +32,11 @@ export function usersPart(rights) {
     /** @type {string[]} */
     const roles = rights.isRoot ? (await call("auth/role/list")).roles ?? [] : rights.roles;
     const userRows = await Promise.all(users.slice(0, shown).map(userRow)), roleRows = await Promise.all(roles.slice(0, shown).map(roleRow));
-    const change = edits ? ["Change"] : [];
+    const change = edits ? ["Actions"] : [];
     fill(list, h("p", null, !enabled ? "Authentication is disabled: every client has full access."
       : rights.isRoot ? "Authentication and RBAC are enabled." : "You need the root role to see other users."),
     users.length > 0 && table("Users", ["User", "Roles", ...change], userRows),
-    roles.length > 0 && table("Roles", ["Role", "May", ...change], roleRows),
+    roles.length > 0 && table("Roles", ["Role", "Permissions", ...change], roleRows),
     Math.max(users.length, roles.length) > shown && button("More", () => {
       shown += namesAtOnce;
       attempt(problem, load);

@@ -43,7 +43,7 @@ export function watchPanel(readable, open) {
     /** @param {Message} message */
     function take({events: all = [], ...message}) {
       if (message.canceled) {
-        throw new Refused(message.cancel_reason ?? "The member closed the watch.", 400);
+        throw new Refused(message.cancel_reason ?? "The member canceled the watch. Select Watch to start a new one.", 400);
       }
       seen += all.length;
       created += message.created ? 1 : 0;
@@ -52,7 +52,7 @@ export function watchPanel(readable, open) {
         events.lastChild?.remove();
       }
       if (created === ranges.length) {
-        say(status, seen === 0 ? "Nothing yet." : counted(seen, "change"));
+        say(status, seen === 0 ? "No changes yet." : counted(seen, "change"));
       }
     }
 
@@ -65,7 +65,7 @@ export function watchPanel(readable, open) {
       }
       try {
         await stream("watch", ranges.map(range => ({create_request: toJson(range)})), take, signal);
-        throw new Error("The member closed the watch.");
+        throw new Error("The member closed the watch. Select Watch to start a new one.");
       } finally {
         if (!signal.aborted) {
           watching.stop();

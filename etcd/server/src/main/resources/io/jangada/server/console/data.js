@@ -59,7 +59,7 @@ function parts(rights) {
 export function dataView({about}) {
   if (about.json === false) {
     return {element: h("div", null, h("h1", null, "Data"),
-      h("p", null, "This member does not serve the JSON API, which this view needs (--enable-grpc-gateway).")), update() {}};
+      h("p", null, "This view needs the JSON API, which is disabled on this member. To enable it, start the member with --enable-grpc-gateway.")), update() {}};
   }
   const edits = about.console === "on", content = h("div"), problem = alertLine(), starting = latest();
   let hasFailed = false;

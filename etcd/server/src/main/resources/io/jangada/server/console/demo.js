@@ -26,7 +26,7 @@ const buttonActions = [["kill"], ["freeze", "thaw"], ["cut-off", "reconnect"], [
  */
 async function request(method, path) {
   const response = await fetch(path, {method, cache: "no-store", signal: AbortSignal.timeout(REQUEST_MILLIS_MAX)})
-    .catch(() => Promise.reject(new Error("The demo is not responding.")));
+    .catch(() => Promise.reject(new Error("The demo is not responding. Check that jangada demo is still running.")));
   const answer = await response.json();
   if (!response.ok) {
     throw new Error(answer.message);

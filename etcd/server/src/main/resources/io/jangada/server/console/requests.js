@@ -79,7 +79,7 @@ export function requests(about, open, explain) {
     if (steps) {
       open({title: `${winner} is elected for term ${term}`, term, steps});
     } else {
-      explain("No reachable member has a record of winning an election.");
+      explain("There is no election to show: no reachable member has a record of winning one.");
     }
   }
 

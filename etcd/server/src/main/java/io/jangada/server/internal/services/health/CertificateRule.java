@@ -16,7 +16,7 @@ import java.util.List;
 public final class CertificateRule {
     /** A certificate gets a warning so long before it expires. */
     static final Duration RENEWAL_TIME = Duration.ofDays(30);
-    private static final String RELOADS = " A running member reads the new files by itself.";
+    private static final String RELOADS = " A running member reloads the files automatically.";
 
     private CertificateRule() {}
 
@@ -45,19 +45,21 @@ public final class CertificateRule {
         List<Finding> found = new ArrayList<>();
         for (KnownCertificate one : current(all, now)) {
             String name = one.isTrusted()
-                    ? "the authority " + one.subject() + " that " + owner + " trusts for " + side
-                    : "the certificate " + one.subject() + " of " + owner + " for " + side;
+                    ? "the CA " + one.subject() + " that " + owner + " trusts for " + side
+                    : "the certificate " + one.subject() + " that " + owner + " presents to "
+                            + side;
             String file = " (" + one.file() + ")";
             String advice = (one.isTrusted()
-                    ? "Add a new authority on all members, renew the certificates, and then remove this one."
-                    : "Renew it.") + RELOADS;
+                    ? "Add a new CA on all members, reissue the certificates with it, and then remove the old CA."
+                    : "Renew the certificate.") + RELOADS;
             if (now.isAfter(one.notAfter())) {
-                found.add(invalid(one, all, now, name + " has expired at " + one.notAfter() + file,
+                found.add(invalid(one, all, now,
+                        name + " has expired: it was valid until " + one.notAfter() + file,
                         advice));
             } else if (now.isBefore(one.notBefore())) {
                 found.add(invalid(one, all, now,
                         name + " is not valid before " + one.notBefore() + file,
-                        "Correct the clock of this machine, or of the one that has issued it."));
+                        "Correct the clock of this machine, or of the machine that issued the certificate."));
             } else if (!one.notAfter().isAfter(now.plus(RENEWAL_TIME))) {
                 found.add(Finding.warning(Check.CERTIFICATES, name + " expires at " + one.notAfter()
                         + ", in " + Spans.text(Duration.between(now, one.notAfter())) + file,

@@ -8,37 +8,37 @@ public enum Check {
     /** The member was added as a learner. */
     MEMBERS("the member is a learner"),
     /** A leader is known. */
-    QUORUM("the member knows no leader, or its cluster has split"),
+    QUORUM("the member has no leader, or its cluster has a split brain"),
     /** No member of another origin runs under the cluster's ID. */
-    ORIGIN("split brain: a member of another origin runs under the same cluster ID"),
+    ORIGIN("split brain: a second cluster is running with the same cluster ID"),
     /** The leader stays. */
     ELECTIONS("the leader changes often"),
     /** The member votes. */
     VOTE("the member does not vote"),
     /** The other members are connected. */
-    PEERS("the member is not connected to all others"),
+    PEERS("the member cannot connect to at least one other member"),
     /** Entries are replicated and applied in time. */
-    LAG("the member or one of its followers lags"),
+    LAG("the member or one of its followers is lagging"),
     /** The disks have room. */
-    DISK("a disk of the member is full, or nearly full"),
+    DISK("one of the member's disks is full or nearly full"),
     /** Forces of the log are quick. */
-    FSYNC("the disk of the member is slow"),
+    FSYNC("the member's disk is slow"),
     /** No data was found damaged. */
-    DATA("the member has data that it cannot read, or has set aside"),
+    DATA("the member cannot read some of its data, or has set aside corrupt or outdated files"),
     /** The database is well within its quota. */
-    SPACE("the database of the member is near its quota"),
+    SPACE("the member's database is near its quota"),
     /** No alarm is raised. */
     ALARMS("an alarm is raised, and the cluster refuses writes"),
     /** Certificates and authorities are valid, and stay so for a while. */
-    CERTIFICATES("a certificate of the member is invalid, or expires soon"),
+    CERTIFICATES("one of the member's certificates is invalid or expires soon"),
     /** The process runs without long pauses. */
-    PAUSES("the process of the member has stood still"),
+    PAUSES("the member's process paused in the last minute"),
     /** All members know the same version of commands and state. */
     VERSIONS("the members run different versions"),
     /** Clients get their turns soon, and none is refused. */
-    LOAD("the member makes clients wait, or refuses them"),
+    LOAD("the member is delaying or refusing client requests because of load"),
     /** A standby keeps up with its source, and no other cluster has the read-only roles of one. */
-    STANDBY("the cluster is a standby, or a copy of one, and may be behind its source");
+    STANDBY("the cluster is a standby, or a copy of one, and may be behind the cluster that it replicates");
 
     private final String general;
 

@@ -129,7 +129,8 @@ public final class Checkup {
                         if (failure == null) {
                             stored = read;
                         } else { // The member stops, or its state is damaged and it starts again.
-                            LOGGER.debug("store and files not read for the judgement of health",
+                            LOGGER.debug(
+                                    "health check failed to read the store and files, using the previous values",
                                     failure);
                         }
                         observe(next);

@@ -27,8 +27,8 @@ record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration sl
     static final Duration HANGING_FORCE = Duration.ofSeconds(5);
     private static final long ROOM_BYTES_MIN = 1L << 30;
     private static final int ROOM_PERCENT_MIN = 5;
-    private static final String MAKE_ROOM = "Make room; df, df -i and quota show what is used up. Delete nothing of"
-            + " the member's log or state.";
+    private static final String MAKE_ROOM = "Free up disk space, but do not delete the member's log or database"
+            + " files. Check usage with df, df -i and quota.";
 
     /** The file system of {@code directory}. */
     record Room(Path directory, long usableBytes, long totalBytes) {
@@ -46,7 +46,7 @@ record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration sl
         if (isFull) {
             return List.of(Finding.problem(Check.DISK,
                     "the disk of " + name + " is full, and the member refuses writes",
-                    MAKE_ROOM + " The member goes on by itself."));
+                    MAKE_ROOM + " The member resumes automatically once there is space."));
         }
         return rooms.stream().filter(Room::isLow).map(room -> Finding.warning(Check.DISK,
                 "the disk of " + name + " is nearly full: " + ByteSizes.text(room.usableBytes())
@@ -58,31 +58,31 @@ record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration sl
     private List<Finding> speed(String name) {
         if (forcing.compareTo(HANGING_FORCE) >= 0) {
             return List.of(Finding.problem(Check.FSYNC,
-                    "the disk of " + name + " hangs: an fsync of the log has not ended after "
+                    "the disk of " + name + " hangs: an fsync of the log has not completed after "
                             + Spans.text(forcing),
-                    "Look for errors in the kernel's log. The member goes on when the disk answers."));
+                    "Check the kernel log for I/O errors. The member resumes when the fsync completes."));
         }
         return slowForce.isZero()
                 ? List.of()
                 : List.of(Finding.warning(Check.FSYNC,
                         "the disk of " + name + " is slow: an fsync of the log took at least "
                                 + Spans.text(slowForce) + " in the last minute",
-                        "Look for other users of the disk, or put --wal-dir on a faster one."));
+                        "Look for other processes that use the disk, or put --wal-dir on a faster disk."));
     }
 
     private List<Finding> damage(String name) {
         List<Finding> found = new ArrayList<>();
         if (failedToRead) {
             found.add(Finding.warning(Check.DATA, name + " cannot read old entries of its log",
-                    "Check the disk. The member goes on, and sends snapshots instead."));
+                    "Check the disk. The member keeps running, and sends a snapshot to any follower that needs those entries."));
         }
         if (!setAside.isEmpty()) {
             found.add(Finding.warning(Check.DATA, name
-                    + " has set aside data that was damaged or outdated: "
+                    + " has set aside corrupt or outdated data: "
                     + setAside.getFirst()
                     + (setAside.size() == 1 ? "" : " and " + (setAside.size() - 1) + " more"),
-                    "Its log says why; check the disk. Once the member votes again and you miss no writes,"
-                            + " delete *.corrupt and *.damaged."));
+                    "See the member's log for the reason, and check the disk. Once the member votes again and you"
+                            + " have confirmed that no writes are missing, delete *.corrupt and *.damaged."));
         }
         return found;
     }

@@ -31,10 +31,11 @@ record Facts(long id, String name, int version, Duration electionTimeout, Instan
         found.addAll(load.judge(name));
         if (!pause.isZero()) {
             found.add(Finding.warning(Check.PAUSES,
-                    "the process of " + name + " stood still for " + Spans.text(pause)
+                    "the process of " + name + " paused for " + Spans.text(pause)
                             + " in the last minute",
-                    "If jvm_gc_collection_seconds has grown as much, raise the heap: JANGADA_JAVA_OPTS=-Xmx2g."
-                            + " Otherwise look for swapping, a limit on processor time, or an overloaded machine."));
+                    "If jvm_gc_collection_seconds grew by a similar amount, increase the heap, for example with"
+                            + " JANGADA_JAVA_OPTS=-Xmx2g."
+                            + " Otherwise look for swapping, CPU throttling, or an overloaded machine."));
         }
         return Report.of(id, new Report.Lineage(origin.own(), standby.source()), found,
                 tls.stream().flatMap(side -> side.expiries(now)).toList());

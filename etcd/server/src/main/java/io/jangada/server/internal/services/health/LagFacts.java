@@ -23,14 +23,15 @@ public record LagFacts(long unapplied, Duration stalled, boolean isBacklogFull,
     private static final long ENTRIES_MAX = 5_000;
     /** Requests time out after about this time. */
     static final Duration STALL_MAX = Duration.ofSeconds(5);
-    private static final String ADVICE = "If this lasts, check its disk, its processor and its network.";
+    private static final String ADVICE = "If the lag persists, check that member's disk, CPU and network.";
 
     List<Finding> judge(String name) {
         List<Finding> found = new ArrayList<>();
         if (isBacklogFull) {
             found.add(Finding.problem(Check.LAG, "the state machine of " + name
-                    + " lags, and the log is at its limit on the disk: the member refuses writes",
-                    "Check its disk and its processor. It goes on by itself once it has applied enough."));
+                    + " is lagging, so unapplied entries have filled the disk space allowed for the log"
+                    + " (--max-wal-bytes), and the member refuses writes",
+                    "Check the member's disk and CPU. It accepts writes again once it has applied enough entries."));
         } else if (stalled.compareTo(STALL_MAX) >= 0) {
             found.add(Finding.warning(Check.LAG,
                     name + " has applied nothing for " + Spans.text(stalled)

@@ -25,7 +25,7 @@ record LoadFacts(List<Load.OfLane> slowLanes, List<Lane> refusingLanes, boolean 
     List<Finding> judge(String name) {
         List<Finding> found = new ArrayList<>();
         List<String> causes = new ArrayList<>();
-        refusingLanes.forEach(lane -> causes.add("it lacked " + LoadNames.resource(lane)));
+        refusingLanes.forEach(lane -> causes.add("it ran out of " + LoadNames.resource(lane)));
         if (hasLimitedRate) {
             causes.add("a rate limit was reached");
         }
@@ -33,7 +33,7 @@ record LoadFacts(List<Load.OfLane> slowLanes, List<Lane> refusingLanes, boolean 
             Finding refused = Finding.warning(Check.LOAD,
                     name + " refused requests in the last minute: " + String.join("; ", causes),
                     "Find the client with jangada top --sort=refused. " + (refusingLanes.isEmpty()
-                            ? "Slow it down, or raise the limit."
+                            ? "Throttle that client, or raise the rate limit."
                             : remedy(refusingLanes.getFirst())));
             found.add(mostRefused.map(client -> refused.withClient("most refusals went to", client))
                     .orElse(refused));
@@ -48,25 +48,25 @@ record LoadFacts(List<Load.OfLane> slowLanes, List<Lane> refusingLanes, boolean 
                         + Spans.text(Duration.ofNanos(slow.longestWaitNanos()))
                         + " for " + LoadNames.resource(slow.lane()) + " in the last minute"
                         + (slow.used() < slow.capacity()
-                                ? "; a client had used up its own share"
+                                ? ", because a client had reached its per-client limit"
                                 : ""),
                 "Find the client with jangada top. " + remedy(slow.lane()));
-        return slow.heaviest().map(client -> waited.withClient("the largest share went to", client))
+        return slow.heaviest().map(client -> waited.withClient("the heaviest client was", client))
                 .orElse(waited);
     }
 
     private static String remedy(Lane lane) {
         return switch (lane) {
             case OPEN_CALLS ->
-                "Let it open fewer connections, calls and watchers, or give the member more memory.";
+                "Have that client open fewer connections, calls and watchers, or give the member more memory.";
             case LARGE_REQUESTS ->
-                "Let it send fewer large requests at a time, or give the member more memory.";
+                "Have that client send fewer large requests at a time, or give the member more memory.";
             case SMALL_RESPONSES, LARGE_RESPONSES ->
-                "Check that it reads its responses, and let it read in pages.";
+                "Check that the client reads its responses, and have it paginate large reads.";
             case SHORT_READS, LONG_READS ->
-                "Let it read less, and check the member's CPU and disk.";
+                "Reduce that client's reads, and check the member's CPU and disk.";
             case SMALL_WRITES, LARGE_WRITES ->
-                "Let it write less, and check the disks of all members.";
+                "Reduce that client's writes, and check the disks of all members.";
         };
     }
 }

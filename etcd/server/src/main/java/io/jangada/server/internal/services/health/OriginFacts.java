@@ -15,8 +15,9 @@ import java.util.TreeMap;
 public record OriginFacts(Origin own, Map<String, Origin> rivals) {
 
     /** What to do about a split brain. It removes nothing: each side may have writes that the other lacks. */
-    public static final String WAY_OUT = "Each side may have writes that the other lacks. Choose one side, stop the"
-            + " members of the other, and keep their directories. See docs/server/disasters.md: \"Split brain\".";
+    public static final String WAY_OUT = "Two separate clusters are running, and each may have writes that the"
+            + " other does not. Choose the cluster to keep, stop the members of the other, and keep their data"
+            + " directories. See docs/server/disasters.md: \"Split brain\".";
     /** The first words of each finding on two origins. */
     public static final String TWO_ORIGINS = "split brain: two origins under one cluster ID: ";
 
@@ -29,7 +30,7 @@ public record OriginFacts(Origin own, Map<String, Origin> rivals) {
         return new TreeMap<>(rivals).entrySet().stream()
                 .map(rival -> twoOrigins("the cluster of " + name + " was " + own
                         + ", but the former member at " + rival.getKey()
-                        + " still runs, and its cluster was " + rival.getValue()))
+                        + " is still running in a cluster that was " + rival.getValue()))
                 .toList();
     }
 

@@ -17,20 +17,20 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
 
     /** Words of the reason with which members of all releases refuse another origin. */
     private static final String OTHER_ORIGIN = "belong to different";
-    private static final String RESTORED = "One of the two was restored or forced, and the other was not, or at"
-            + " another time. Stop the members that have the wrong data.";
+    private static final String RESTORED = "The two members do not come from the same snapshot restore or"
+            + " --force-new-cluster. Stop the members that have the wrong data.";
     private static final String MIXED_TLS = "Use https peer URLs and certificates on all members, or on none.";
     /** Words of a reason, and what helps then. The first match counts. */
     static final List<Map.Entry<String, String>> ADVICE = List.of(
             Map.entry("another member answers there",
                     "Correct the peer URL: jangada member update ID --peer-urls=URL"),
             Map.entry("is not this member's cluster",
-                    "One of the two has the data or the token of another cluster. Check the peer URL, --data-dir and"
+                    "One of the two members has the data or the token of a different cluster. Check the peer URL, --data-dir and"
                             + " --initial-cluster-token."),
             Map.entry("removed from the cluster",
                     "Stop the removed member. To use its machine again, add it as a new member."),
             Map.entry("speaks HTTP",
-                    "If etcd runs there, move that member to Jangada too: one cluster cannot have both."
+                    "If etcd runs there, migrate that member too, because etcd and Jangada cannot run in one cluster."
                             + " Otherwise correct the peer URL."),
             Map.entry("protocol versions", "Upgrade one version at a time."),
             Map.entry(OTHER_ORIGIN, RESTORED),
@@ -40,14 +40,14 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
             Map.entry("certificate is out of date",
                     "Renew the other member's certificate, or correct the clocks."),
             Map.entry("certificate is not accepted",
-                    "Give the other member a certificate with a trusted authority, its host name, and an allowed name."),
+                    "Give the other member a certificate that is signed by a trusted CA, is valid for its host"
+                            + " name, and has an allowed name."),
             Map.entry("refuses this end's certificate",
                     "Check this member's certificate. The other member's log has the reason."),
             Map.entry("nothing heard for", PeerFacts.SILENT),
             Map.entry("no handshake within",
-                    PeerFacts.SILENT + " Check too that Jangada runs there, and not etcd."));
-    private static final String SILENT = "If this lasts or repeats, look for an overloaded machine, or a network that"
-            + " loses packets.";
+                    PeerFacts.SILENT + " Also check that the peer is running Jangada, not etcd."));
+    private static final String SILENT = "If this persists or recurs, look for an overloaded machine or packet loss.";
 
     PeerFacts(String name, String failure, int version) {
         this(name, failure, version, "");
@@ -64,7 +64,9 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
                             .orElse("Start that member, and open its peer port in the firewall.")));
         }
         if (failure.contains(OTHER_ORIGIN)) {
-            found.add(OriginFacts.twoOrigins(own + " and " + name + " refuse each other"));
+            found.add(OriginFacts
+                    .twoOrigins(own + " and " + name + " refuse to connect to each other, because"
+                            + " they do not come from the same restore or --force-new-cluster"));
         }
         if (!trialFailure.isEmpty()) {
             found.add(failedTrial(own));
@@ -72,8 +74,9 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
         // The words are the same on each newer member, so that a list of all findings has them once.
         if (version != 0 && version < ownVersion) {
             found.add(Finding.warning(Check.VERSIONS,
-                    name + " runs an older version: it knows version " + version
-                            + " of commands and state, and others know " + ownVersion,
+                    name + " runs an older version: it supports version " + version
+                            + " of the replicated data format, but other members support version "
+                            + ownVersion,
                     "Finish the upgrade, one member at a time."));
         }
         return found;
@@ -82,10 +85,10 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
     private Finding failedTrial(String own) {
         String text = "a new connection from " + own + " to " + name + " would fail: "
                 + trialFailure;
-        String advice = "Restart no member now: only the open connection still works. ";
+        String advice = "Do not restart any member yet, because only the existing connection still works. ";
         return trialFailure.contains("certificate") || trialFailure.contains("TLS failed")
                 ? Finding.warning(Check.CERTIFICATES, text,
-                        advice + "Repair the peer certificates, CA files or revocation lists of the two members.")
+                        advice + "Fix the peer certificates, CA files or revocation lists of the two members.")
                 : Finding.warning(Check.PEERS, text,
                         advice + "Read the other member's log, and check the DNS and the firewall.");
     }

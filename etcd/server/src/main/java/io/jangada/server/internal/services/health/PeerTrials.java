@@ -131,7 +131,9 @@ final class PeerTrials {
         if (failure.isEmpty() || !links.get().contains(link)) {
             failures.remove(link);
         } else if (failures.put(link, failure) == null) {
-            LOGGER.warn("a new connection to a peer would fail peer={} reason=\"{}\"",
+            LOGGER.warn(
+                    "a new connection to a peer would fail, so fix the cause before restarting either member"
+                            + " peer={} reason=\"{}\"",
                     Long.toHexString(link.peer()), failure.replace('"', '\''));
         }
     }

@@ -21,11 +21,12 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
         Vote vote, Split split) {
 
     /** What to do without a majority. It removes nothing: any member that is left may be the only one with the latest writes. */
-    public static final String WAY_OUT = "Start the other members, and check the peer ports. "
+    public static final String WAY_OUT = "Start the other members, and check that their peer ports are reachable. "
             + QuorumFacts.IF_LOST;
-    private static final String IF_LOST = "If a majority is lost for good, keep every directory that is left: stop"
-            + " those members, run jangada snapshot save --data-dir DIR FILE on each, and restore the file with the"
-            + " newest log, unless that log is a second history. See docs/server/disasters.md: \"After the loss of a majority\".";
+    private static final String IF_LOST = "If a majority is permanently lost, keep all remaining data directories."
+            + " Stop the surviving members, and run jangada snapshot save --data-dir DIR FILE on each. Restore the"
+            + " file with the newest log, unless that log was written after a majority had started without its"
+            + " current data. See docs/server/disasters.md: \"After the loss of a majority\".";
     static final Duration ELECTIONS_TIME = Duration.ofMinutes(15);
     static final int ELECTIONS_MAX = 4;
     /** An election is over by then. Streams that need a leader end at the same time (etcd: maxNoLeaderCnt). */
@@ -47,9 +48,10 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                 .ifPresent(found::add);
         if (elections > ELECTIONS_MAX) {
             found.add(Finding.warning(Check.ELECTIONS,
-                    name + " has seen " + elections + " changes of the leader in "
+                    name + " has seen " + elections + " leader changes in "
                             + Spans.text(ELECTIONS_TIME),
-                    "Look for slow disks and pauses. Between distant sites, raise --heartbeat-interval and"
+                    "Look for slow disks and process pauses. If network latency between the members is high, raise"
+                            + " --heartbeat-interval and"
                             + " --election-timeout on all members."));
         }
         vote(name, id).ifPresent(found::add);
@@ -60,14 +62,15 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
         return switch (split) {
             case NONE -> Optional.empty();
             case UNELECTABLE -> Optional.of(Finding.problem(Check.QUORUM,
-                    name + " knows no leader, and nobody can be elected any more: too many voters have lost data",
-                    "If a member has started without its volume, and was not repaired since, keep both directories, and restart it on the volume. "
+                    name + " has no leader, and nobody can be elected any more: too many voters have lost data",
+                    "If a member started without its data volume and has not been repaired by its peers since,"
+                            + " restart it with the volume mounted. Keep both its old and its new data directory. "
                             + IF_LOST));
             case TWO_GROUPS -> Optional.of(Finding.problem(Check.QUORUM,
-                    "there are two groups, and both accept writes: " + name
-                            + " leads alone, and other members have begun the cluster anew",
-                    "Save a backup of each side, and choose one. Stop the members of the other side, move their"
-                            + " directories away, and add them with jangada member add. This finding stays until "
+                    "there are two groups, and both accept writes (split brain): " + name
+                            + " runs as a single-member cluster, while other members have bootstrapped the cluster again",
+                    "Save a backup of each side, and choose the side to keep. Stop the members of the other side,"
+                            + " move their data directories away, and add them with jangada member add. This finding stays until "
                             + name + " has another voter, or restarts."));
         };
     }
@@ -76,26 +79,26 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
         if (span.compareTo(electionTimeout.multipliedBy(LEADERLESS_TIMEOUTS_MAX)) < 0) {
             return noLeader(name);
         }
-        String text = name + " knows no leader, for " + Spans.text(span) + " now";
+        String text = name + " has no leader after waiting " + Spans.text(span);
         if (voters == 0) {
             return Finding.problem(Check.QUORUM, text, WAY_OUT);
         }
         return votersReached > voters / 2
                 ? Finding.problem(Check.QUORUM,
-                        text + ", although it reaches " + votersReached + " of " + voters
+                        text + ", although it can reach " + votersReached + " of " + voters
                                 + " voters",
                         "Look for members that do not vote, or whose disk is full or hangs. "
                                 + WAY_OUT)
                 : Finding.problem(Check.QUORUM,
-                        text + ": it reaches " + votersReached + " of " + voters
-                                + " voters, which is no majority",
+                        text + ": it can reach only " + votersReached + " of " + voters
+                                + " voters, so it has no majority",
                         WAY_OUT);
     }
 
     /** The finding for a member without a leader, while an election may still end that. */
     public static Finding noLeader(String name) {
-        return Finding.warning(Check.QUORUM, name + " knows no leader",
-                "Check that it can reach the peer ports of the others.");
+        return Finding.warning(Check.QUORUM, name + " has no leader",
+                "If this persists, check that the member can reach the peer ports of the other members.");
     }
 
     private Optional<Finding> vote(String name, long id) {
@@ -104,19 +107,25 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             case LEARNER -> Optional.of(learner(name, id));
             case JOINS -> Optional.of(Finding.warning(Check.VOTE,
                     name + " does not vote until it has caught up",
-                    "Stop no other member until it votes. The leader makes it a voter by itself."));
+                    "Do not stop any other member until this one votes. The leader promotes it automatically."));
             case ASKS -> Optional.of(Finding.warning(Check.VOTE,
                     name + " does not vote until a majority has confirmed that it has lost no data",
-                    "Start the other members. If a majority runs, look for a wrong data directory in its log, and keep all directories."));
+                    "Start the other members. If a majority is already running, check this member's log for a"
+                            + " message about a wrong data directory. Do not delete any data directory."));
             case LOST_DATA -> Optional.of(Finding.warning(Check.VOTE,
                     name + " has lost data and does not vote until it has caught up",
-                    "The leader repairs it. Keep the other members running, and keep their directories."));
+                    "The leader sends it the missing data automatically. Keep the other members running, and do"
+                            + " not delete their data directories."));
             case STRAY -> Optional.of(Finding.problem(Check.VOTE,
-                    name + " does not vote: it may have another history than its peers, so one side has started on the wrong directories",
-                    "Keep all directories. Check each member's volume, and restart it on its true directory."));
+                    name + " does not vote: its log may have diverged from its peers' logs, because either it or"
+                            + " they started with the wrong data directory",
+                    "Do not delete any data directory. Check which volume each member has mounted, and restart the"
+                            + " affected members with their original data directories."));
             case LEFT_BEHIND -> Optional.of(Finding.problem(Check.VOTE,
-                    name + " votes alone in a group that has others: its directory was empty or old",
-                    "Start the other members. If they are a majority, it joins them by itself, and loses the writes that it has accepted alone. "
+                    name + " runs as a single-member cluster, although the cluster has other members: it started"
+                            + " with an empty or outdated data directory",
+                    "Start the other members. If they form a majority, this member rejoins them automatically, and"
+                            + " loses the writes that it accepted on its own. "
                             + IF_LOST));
         };
     }
@@ -124,6 +133,6 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
     /** The finding for a member that was added as a learner. */
     public static Finding learner(String name, long id) {
         return Finding.warning(Check.MEMBERS, name + " is a learner, and does not vote",
-                "If it should vote: jangada member promote " + Long.toHexString(id));
+                "To make it a voter, run: jangada member promote " + Long.toHexString(id));
     }
 }

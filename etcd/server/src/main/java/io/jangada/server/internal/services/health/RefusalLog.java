@@ -27,7 +27,9 @@ final class RefusalLog {
 
     void maybeWrite(long nowNanos, String mostRefused) {
         if (count > 0 && nowNanos - nextLineNanos >= 0) {
-            logger.warn("requests refused because of load count={} causes={} most-refused={}",
+            logger.warn(
+                    "requests refused because of load; run jangada top to see the heaviest clients count={}"
+                            + " causes={} most-refused={}",
                     count,
                     String.join(",", causes), mostRefused);
             causes.clear();

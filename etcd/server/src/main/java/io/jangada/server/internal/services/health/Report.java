@@ -32,7 +32,7 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
     /** A report has the worst findings of each check. */
     static final int FINDINGS_PER_CHECK_MAX = 4;
     static final int CERTIFICATES_MAX = 8;
-    private static final String ASK_AS_USER = "A user of the cluster sees the details.";
+    private static final String ASK_AS_USER = "To see the details, authenticate: run jangada doctor with --user or --cert.";
 
     /**
      * The end of a certificate.
@@ -182,7 +182,7 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
 
     private static JsonElement field(JsonObject json, String name) {
         if (!json.has(name)) {
-            throw new JsonParseException("no field " + name);
+            throw new JsonParseException("the health report is missing the field " + name);
         }
         return json.get(name);
     }

@@ -18,7 +18,7 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
 
     static final StandbyFacts NONE = new StandbyFacts(0, Optional.of(Duration.ZERO), false);
     private static final Duration LAG_MAX = Duration.ofMinutes(1);
-    private static final String START = "Start jangada migrate follow, or read its output.";
+    private static final String START = "Start jangada migrate follow, or check its output if it is already running.";
 
     /** The lag by {@code record}. A time in the future counts too, or a wrong clock could hide an outage. */
     public static Optional<Duration> lag(StandbyRecord record, Instant now) {
@@ -34,20 +34,23 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
     List<Finding> judge(String name) {
         if (hasEtcdGuard) {
             return List.of(Finding.warning(Check.STANDBY,
-                    "the cluster has the read-only roles of an etcd that followed another cluster",
-                    "If that cluster is lost, give the users their roles back: jangada migrate switch --without-source"
+                    "the users of this cluster have read-only roles, because its data came from an etcd that"
+                            + " jangada migrate kept as a read-only copy of another cluster",
+                    "If that other cluster is lost, restore the users' original roles with: jangada migrate switch"
+                            + " --without-source"
                             + " --dest-endpoints ENDPOINTS"));
         }
         if (lag.isEmpty()) {
             return List.of(Finding.warning(Check.STANDBY,
-                    "the cluster is a standby, and nothing has reported that it has caught up",
-                    START + " Upgrade it if it is of an earlier release, which sends no reports."));
+                    "the cluster is a standby, and jangada migrate follow has not yet reported that it has caught"
+                            + " up with its source cluster",
+                    START + " If that command is from an earlier release, upgrade it, because it does not report its progress."));
         }
         return lag.get().compareTo(LAG_MAX) < 0
                 ? List.of()
                 : List.of(Finding.warning(Check.STANDBY,
-                        name + " is a standby, and was last known to be current "
+                        name + " belongs to a standby cluster, and was last known to be up to date with the source cluster "
                                 + Spans.text(lag.get()) + " ago",
-                        START + " If it keeps up, compare the clock of its machine with the member's."));
+                        START + " If the output shows no lag, check that the clocks of its machine and of this member agree."));
     }
 }

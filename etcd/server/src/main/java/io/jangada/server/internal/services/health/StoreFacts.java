@@ -52,7 +52,7 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
     private String spaceAdvice() {
         return wantedQuotaBytes == 0
                 ? FREE_SPACE
-                : "Since the upgrade, the quota counts uncompressed bytes; writes go on for now. Raise"
+                : "Since the upgrade, the quota counts uncompressed bytes; writes are still accepted for now. Raise"
                         + " --quota-backend-bytes to " + wantedQuotaBytes
                         + " or more on all members, or"
                         + " compact the history until half of the quota is free.";
@@ -61,8 +61,8 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
     private Finding alarm(AlarmMember alarm) {
         if (Fences.isFence(alarm) && !names.containsKey(alarm.getMemberID())) {
             return Finding.problem(Check.ALARMS,
-                    "jangada migrate switch has stopped the writes of this cluster",
-                    "Run the switch again, with --abort if this cluster should go on. Do not disarm the alarm.");
+                    "jangada migrate switch has blocked writes to this cluster",
+                    "Run the switch again to finish it, or add --abort to keep using this cluster. Do not disarm the alarm.");
         }
         String fact = alarm.getAlarm() + " on " + name(alarm.getMemberID());
         if (alarm.getAlarm() == AlarmType.NOSPACE) {
@@ -75,11 +75,13 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
                             + name(alarm.getMemberID()),
                     "Run jangada alarm disarm.");
         }
-        return Finding.problem(Check.ALARMS, fact + ": its data differs from the others'",
+        return Finding.problem(Check.ALARMS,
+                fact + ": its data differs from the other members' data",
                 canRebuild(alarm.getMemberID())
-                        ? "While the other members run, stop that member, move its directory away, and start it again."
+                        ? "Keep the other members running. Stop that member, move its data directory away, and start it again."
                                 + " Then run jangada alarm disarm."
-                        : "No majority is known to have the right data. Keep all directories, and restore a backup.");
+                        : "The member cannot be rebuilt from its peers, because no majority is known to have"
+                                + " correct data. Keep all data directories, and restore a backup.");
     }
 
     /* The alarm names member 0 if no majority agrees. */

@@ -100,7 +100,8 @@ record Stored(StoreFacts store, StandbyFacts standby, boolean isLearner, List<Di
                             || file.toString().endsWith(".damaged"))
                     .sorted().toList();
         } catch (IOException | UncheckedIOException unreadable) {
-            LOGGER.debug("directory not listed directory={}", directory, unreadable);
+            LOGGER.debug("health check failed to list a directory, skipping it directory={}",
+                    directory, unreadable);
             return List.of();
         }
     }

@@ -20,9 +20,11 @@ record TlsFacts(String side, List<KnownCertificate> certificates, String refusal
         List<Finding> found = new ArrayList<>();
         if (!refusal.isEmpty()) {
             found.add(Finding.warning(Check.CERTIFICATES,
-                    "the TLS files of " + name + " for " + side + " have changed and are no good: "
+                    "the TLS files of " + name + " for " + side
+                            + " have changed and cannot be loaded: "
                             + refusal,
-                    "Repair the files. The member goes on with the former ones, but would not start again."));
+                    "Fix the files before the next restart, which would fail. Until then, the member keeps using"
+                            + " the certificates that it loaded earlier."));
         }
         found.addAll(CertificateRule.judge(name, side, certificates, now));
         return found;

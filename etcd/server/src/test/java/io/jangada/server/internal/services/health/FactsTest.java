@@ -51,14 +51,14 @@ class FactsTest {
     @Test
     void missingLeaderBecomesAProblemAfterThreeElectionTimeouts() {
         leaderless(2_999, 1, Split.NONE);
-        assertThat(found()).containsExactly("warning quorum: m1 knows no leader");
+        assertThat(found()).containsExactly("warning quorum: m1 has no leader");
         leaderless(3_000, 1, Split.NONE);
         assertThat(found()).containsExactly(
-                "problem quorum: m1 knows no leader, for 3 s now: it reaches 1 of 3 voters, which is no majority");
+                "problem quorum: m1 has no leader after waiting 3 s: it can reach only 1 of 3 voters, so it has no majority");
         assertThat(advice()).contains("snapshot save --data-dir").doesNotContain("remove", "empty");
         leaderless(3_000, 2, Split.NONE);
         assertThat(found()).singleElement().asString()
-                .endsWith("although it reaches 2 of 3 voters");
+                .endsWith("although it can reach 2 of 3 voters");
     }
 
     @Test
@@ -75,7 +75,7 @@ class FactsTest {
     void fifthElectionIsAWarning() {
         member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 5, Vote.VOTES, Split.NONE);
         assertThat(found()).containsExactly(
-                "warning elections: m1 has seen 5 changes of the leader in 15 minutes");
+                "warning elections: m1 has seen 5 leader changes in 15 minutes");
     }
 
     @ParameterizedTest
@@ -83,8 +83,8 @@ class FactsTest {
         "JOINS | warning vote: m1 does not vote until it has caught up",
         "ASKS | warning vote: m1 does not vote until a majority",
         "LOST_DATA | warning vote: m1 has lost data",
-        "STRAY | problem vote: m1 does not vote: it may have another history",
-        "LEFT_BEHIND | problem vote: m1 votes alone"})
+        "STRAY | problem vote: m1 does not vote: its log may have diverged",
+        "LEFT_BEHIND | problem vote: m1 runs as a single-member cluster"})
     void memberSaysWhyItDoesNotVote(Vote vote, String begin) {
         member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 0, vote, Split.NONE);
         assertThat(found()).singleElement().asString().startsWith(begin);
@@ -106,7 +106,8 @@ class FactsTest {
         member.peers = List.of(new PeerFacts("m2", refused.reason(), 3));
 
         assertThat(found()).contains(
-                "problem origin: split brain: two origins under one cluster ID: m1 and m2 refuse each other");
+                "problem origin: split brain: two origins under one cluster ID: m1 and m2 refuse to connect to"
+                        + " each other, because they do not come from the same restore or --force-new-cluster");
     }
 
     /* Another test finds the words of that page in the code that logs them. */
@@ -176,8 +177,8 @@ class FactsTest {
                 List.of(Path.of("db.corrupt"), Path.of("1.wal.damaged")));
         member.pause = Duration.ofSeconds(3);
         assertThat(found()).containsExactly("warning data: m1 cannot read old entries of its log",
-                "warning data: m1 has set aside data that was damaged or outdated: db.corrupt and 1 more",
-                "warning pauses: the process of m1 stood still for 3 s in the last minute");
+                "warning data: m1 has set aside corrupt or outdated data: db.corrupt and 1 more",
+                "warning pauses: the process of m1 paused for 3 s in the last minute");
     }
 
     @Test
@@ -201,7 +202,8 @@ class FactsTest {
     void graceAfterAnUpgradeNamesTheQuotaThatEndsIt() {
         member.store = new StoreFacts(300, 100, 600, List.of(), Observed.NAMES);
         assertThat(found()).containsExactly("warning space: m1 uses 300 B of its quota of 100 B");
-        assertThat(advice()).contains("writes go on", "--quota-backend-bytes to 600 or more");
+        assertThat(advice()).contains("writes are still accepted",
+                "--quota-backend-bytes to 600 or more");
     }
 
     private String adviceForCorrupt(Map<Long, String> names, long... ids) {
@@ -213,12 +215,12 @@ class FactsTest {
 
     @Test
     void corruptMemberGivesUpItsDataOnlyToASoundMajority() {
-        assertThat(adviceForCorrupt(Observed.NAMES, 1)).contains("move its directory away");
+        assertThat(adviceForCorrupt(Observed.NAMES, 1)).contains("move its data directory away");
         assertThat(
                 List.of(adviceForCorrupt(Map.of(1L, "m1"), 1), adviceForCorrupt(Observed.NAMES, 0),
                         adviceForCorrupt(Observed.NAMES, 1, 2),
                         adviceForCorrupt(Map.of(1L, "m1", 2L, "", 3L, ""), 1)))
-                .allMatch(advice -> advice.contains("Keep all directories"));
+                .allMatch(advice -> advice.contains("Keep all data directories"));
     }
 
     @Test
@@ -236,8 +238,10 @@ class FactsTest {
     void certificateAndAuthorityWarnThirtyDaysAhead() {
         assertThat(found(Observed.own("CN=a", 31), Observed.authority("CN=a", 31))).isEmpty();
         assertThat(found(Observed.own("CN=a", 30), Observed.authority("CN=a", 1))).containsExactly(
-                "warning certificates: the certificate CN=m1 of m1 for peers expires at 2030-01-31T00:00:00Z, in 30 days (own.pem)",
-                "warning certificates: the authority CN=a that m1 trusts for peers expires at 2030-01-02T00:00:00Z, in 24 hours (ca.pem)");
+                "warning certificates: the certificate CN=m1 that m1 presents to peers expires at"
+                        + " 2030-01-31T00:00:00Z, in 30 days (own.pem)",
+                "warning certificates: the CA CN=a that m1 trusts for peers expires at 2030-01-02T00:00:00Z, in 24"
+                        + " hours (ca.pem)");
     }
 
     @Test

@@ -53,7 +53,7 @@ class FormerPeersTest {
         assertThat(findingsWith(silence())).isEmpty();
         assertThat(findingsWith(member(7, Origin.UNDECIDED))).isEmpty();
         assertThat(findingsWith(member(7, Origin.PLAIN))).singleElement().asString()
-                .contains("PROBLEM", "split brain", "m2:2380 still runs");
+                .contains("PROBLEM", "split brain", "m2:2380 is still running");
         assertThat(findingsWith(silence())).isEmpty();
     }
 

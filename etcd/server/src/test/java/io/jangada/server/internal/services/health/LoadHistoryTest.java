@@ -86,7 +86,7 @@ class LoadHistoryTest {
 
         assertThat(texts(after(59_000))).containsExactly(
                 "m1 made requests wait 2 s for memory for large responses in the last minute;"
-                        + " the largest share went to user \"ann\"");
+                        + " the heaviest client was user \"ann\"");
         assertThat(after(1_000).findings()).isEmpty();
     }
 
@@ -99,7 +99,7 @@ class LoadHistoryTest {
         after(1_000);
 
         assertThat(texts(after(1_000))).singleElement().asString()
-                .contains("used up its own share");
+                .contains("reached its per-client limit");
     }
 
     /* After the refusal, the modest client is the one that holds most. */
@@ -111,7 +111,7 @@ class LoadHistoryTest {
         after(1_000);
 
         assertThat(texts(after(59_000))).containsExactly(
-                "m1 refused requests in the last minute: it lacked memory for connections,"
+                "m1 refused requests in the last minute: it ran out of memory for connections,"
                         + " calls and watchers; most refusals went to user \"heavy\"");
         assertThat(after(1_000).findings()).isEmpty();
     }
