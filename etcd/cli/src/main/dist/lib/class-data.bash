@@ -36,7 +36,7 @@ record_class_data() {
   trap - EXIT
   if [[ $status != 0 || ! -s $part ]]; then
     rm -f "$part"*
-    echo "jangada: could not record $archive" >&2
+    echo "jangada: could not create the AOT cache $archive; the cache is optional, and only speeds up startup" >&2
     exit 1
   fi
   sum=$(cksum <"$part")

@@ -19,7 +19,7 @@ find_java() {
     if [ "$java_version" -gt "$best_version" ]; then best=$candidate; best_version=$java_version; fi
   done
   if [ -z "$best" ]; then
-    echo "jangada: needs a JDK 21 or later: install one, or set JAVA_HOME to it" >&2
+    echo "jangada: needs a JDK 21 or later: install one, or set JAVA_HOME to its directory" >&2
     exit 1
   fi
   read_java "$best"

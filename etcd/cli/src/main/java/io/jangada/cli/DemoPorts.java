@@ -123,7 +123,8 @@ final class DemoPorts {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            throw new IllegalStateException(file + ": " + key + " is '" + text + "', not a port",
+            throw new IllegalStateException(
+                    file + ": " + key + " is '" + text + "', must be a port number",
                     e);
         }
     }
@@ -137,7 +138,7 @@ final class DemoPorts {
                     Integer.toString(address.peerPort()));
         }
         try (Writer writer = Files.newBufferedWriter(file, StandardCharsets.UTF_8)) {
-            properties.store(writer, "Where the members of jangada demo listen");
+            properties.store(writer, "Ports of the members of jangada demo");
         }
     }
 }

@@ -70,10 +70,11 @@ final class Failures {
                 && !unmatched.getUnmatched().isEmpty()) {
             String first = unmatched.getUnmatched().getFirst();
             return OF_PROOF.contains(first) && command.name().equals(Tool.JANGADA.program())
-                    ? GoText.quoted(first) + " is a command of jangada-proof, a program in the"
-                            + " archive jangada-proof-" + VersionLines.jangadaVersion()
-                            + ".tar.gz, which \"mvn package\" builds in verification/proof/target. Unpack it, and add"
-                            + " its folder bin to the PATH: then this command works"
+                    ? GoText.quoted(first)
+                            + " is a command of jangada-proof, which is not on the PATH. To install"
+                            + " it, unpack jangada-proof-" + VersionLines.jangadaVersion()
+                            + ".tar.gz, which \"mvn package\" builds in verification/proof/target. Then add its"
+                            + " bin directory to the PATH"
                     : unknown(first, command) + help;
         }
         return String.valueOf(failure.getMessage()).lines().findFirst().orElse("bad arguments")

@@ -44,7 +44,7 @@ record LogFlags(String level, String format, List<String> outputs, Optional<LogR
             throws ConfigException {
         if (!allowed.contains(value)) {
             throw new ConfigException("--" + name + " is \"" + value
-                    + "\", not one of " + String.join(", ", allowed));
+                    + "\", must be one of " + String.join(", ", allowed));
         }
         return value;
     }

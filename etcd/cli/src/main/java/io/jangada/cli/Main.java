@@ -16,8 +16,8 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 @Command(name = "jangada", description = "A replicated key-value store that speaks the etcd v3 API.", synopsisSubcommandLabel = "COMMAND", footer = {
     "",
-    "You can also set flags in the environment: --data-dir as JANGADA_DATA_DIR or ETCD_DATA_DIR,",
-    "--endpoints and the other shared client flags as JANGADA_ENDPOINTS or ETCDCTL_ENDPOINTS."})
+    "You can also set flags with environment variables: --data-dir with JANGADA_DATA_DIR or ETCD_DATA_DIR,",
+    "--endpoints and the other global client flags with JANGADA_ENDPOINTS or ETCDCTL_ENDPOINTS."})
 public final class Main {
     /** The parsed command; picocli creates it. */
     public Main() {}
@@ -130,7 +130,7 @@ public final class Main {
         CommandSpec spec = command.getCommandSpec();
         if (spec.options().stream().anyMatch(Etcdctl::isGlobal)) {
             spec.usageMessage().footer("",
-                    "The flags that all of these commands have: " + spec.root().name()
+                    "To list the global flags, run: " + spec.root().name()
                             + " options");
         }
         command.getSubcommands().values().forEach(Main::addHintToGlobalFlags);

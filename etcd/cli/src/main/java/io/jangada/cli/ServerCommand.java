@@ -226,7 +226,9 @@ final class ServerCommand implements Callable<Integer> {
             throws StartException, InterruptedException {
         while (true) {
             Duration pause = restarts.pause();
-            LOGGER.warn("the member starts again pause={}s", pause.toSeconds());
+            LOGGER.warn(
+                    "the member starts again automatically, to recover from a storage failure pause={}s",
+                    pause.toSeconds());
             Thread.sleep(pause);
             try {
                 return started(config, options);
@@ -234,7 +236,8 @@ final class ServerCommand implements Callable<Integer> {
                 if (!DiskFailedException.mayPass(refused)) {
                     throw refused;
                 }
-                LOGGER.error("the member cannot start: {}", refused.getMessage());
+                LOGGER.error("the member could not restart, and will retry: {}",
+                        refused.getMessage());
             }
         }
     }

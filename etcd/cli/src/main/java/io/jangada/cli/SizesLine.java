@@ -27,8 +27,9 @@ final class SizesLine {
                 sizes.processors(), sizes.clientLoops(), sizes.readers(),
                 sizes.databaseThreads());
         if (sizes.isHeapTooLarge()) {
-            LOGGER.warn("the heap leaves too little memory, and the system may kill this member:"
-                    + " remove the heap's size from the JVM's options, or raise the memory's limit");
+            LOGGER.warn(
+                    "the heap leaves too little memory for the rest of the process, so this member risks an"
+                            + " OOM kill: remove the heap size (such as -Xmx) from the JVM options, or raise the memory limit");
         }
     }
 }

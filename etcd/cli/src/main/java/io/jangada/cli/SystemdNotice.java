@@ -37,7 +37,9 @@ final class SystemdNotice {
             return;
         }
         if (!Epoll.isAvailable()) {
-            LOGGER.warn("cannot tell systemd that the member is ready: epoll is not available",
+            LOGGER.warn(
+                    "cannot notify systemd that the member is ready, so systemd may time out and stop it:"
+                            + " Netty's native epoll transport is not available",
                     Epoll.unavailabilityCause());
             return;
         }
@@ -54,7 +56,10 @@ final class SystemdNotice {
                         .awaitUninterruptibly();
             }
             if (!sent.isSuccess()) {
-                LOGGER.warn("cannot tell systemd that the member is ready", sent.cause());
+                LOGGER.warn(
+                        "cannot notify systemd that the member is ready, so systemd may time out and stop it:"
+                                + " check the socket in NOTIFY_SOCKET",
+                        sent.cause());
             }
         } finally {
             var ignored = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);

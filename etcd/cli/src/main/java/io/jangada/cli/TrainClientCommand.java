@@ -52,7 +52,8 @@ final class TrainClientCommand implements Callable<Integer> {
 
     private static void run(String... command) {
         if (Main.run(command) != 0) {
-            throw new IllegalStateException(String.join(" ", command) + " has failed");
+            throw new IllegalStateException(
+                    "a command failed during AOT cache training: " + String.join(" ", command));
         }
     }
 }

@@ -82,7 +82,7 @@ final class TrainCommand implements Callable<Integer> {
 
     private void load(List<String> endpoints, List<String> tlsEndpoints, Path keyFolder)
             throws IOException, InterruptedException {
-        run("the load", new ProcessBuilder(
+        run("the load generator", new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED", "-cp",
@@ -107,7 +107,8 @@ final class TrainCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         int exitCode = program.inheritIO().start().waitFor();
         if (exitCode != 0) {
-            throw new IllegalStateException(what + " ended with " + exitCode);
+            throw new IllegalStateException(
+                    "AOT cache training failed: " + what + " exited with code " + exitCode);
         }
     }
 

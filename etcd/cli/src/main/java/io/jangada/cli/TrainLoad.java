@@ -74,7 +74,9 @@ final class TrainLoad {
 
     /* The recording JVM is slow, so its members may lose their leader. That makes the profiles a little worse, and nothing else. */
     private static void goOnWithout(String calls, Exception failure) {
-        LOGGER.warn("the training goes on without some calls kind={} reason={}", calls,
+        LOGGER.warn(
+                "some requests failed; AOT cache training continues without them kind={} reason={}",
+                calls,
                 failure.getMessage());
     }
 

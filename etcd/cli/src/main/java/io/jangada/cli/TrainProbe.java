@@ -21,7 +21,8 @@ public final class TrainProbe {
         String endpoint = System.getenv().getOrDefault("JANGADA_ENDPOINTS", "").split(",", 2)[0];
         for (String call : CALLS) {
             if (Main.run(RawArguments.of(call.replace("ENDPOINT", endpoint).split(" "))) != 0) {
-                throw new IllegalStateException(call + " has failed");
+                throw new IllegalStateException(
+                        "a command failed during AOT cache training: " + call);
             }
         }
         System.exit(0);

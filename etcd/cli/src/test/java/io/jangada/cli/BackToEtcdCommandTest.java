@@ -46,7 +46,7 @@ class BackToEtcdCommandTest {
         Program.Result done = Program.here(back);
 
         assertThat(done.exitCode()).isZero();
-        assertThat(done.output()).contains("etcd lacks all later writes");
+        assertThat(done.output()).contains("etcd will not have the writes made since the import");
         assertThat(data.resolve("member/snap/db")).hasBinaryContent(database);
         assertThat(wal.resolve(LOG)).hasBinaryContent(log);
         assertThat(Program.here(back).output()).contains("already has the data of etcd");

@@ -190,16 +190,17 @@ class BenchCommandTest {
         Program.Result result = Program
                 .here(bench("--endpoints=" + endpoint, "--await=0", "--command-timeout=100ms"));
         assertThat(result.exitCode()).isOne();
-        assertThat(result.output()).contains(endpoint + " does not serve").hasLineCount(1);
+        assertThat(result.output()).contains(endpoint + " did not become available")
+                .hasLineCount(1);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --clients=4,0           | --clients is 0, not from 1 to 1000000
+            --clients=4,0           | --clients is 0, must be from 1 to 1000000
             --rate=NaN              | --rate is NaN, must be above 0
-            delete                  | the operation is "delete", not one of [put,
-            watch --value-bytes=7   | --value-bytes is 7, not from 8 to 1048576
-            --plot=/no/such/folder  | --plot is /no/such/folder, which cannot be written
+            delete                  | the operation is "delete", must be one of [put,
+            watch --value-bytes=7   | --value-bytes is 7, must be from 8 to 1048576
+            --plot=/no/such/folder  | cannot write the --plot file /no/such/folder:
             """)
     void senselessOptionsAreRefusedWithTheirLimits(String options, String line) {
         Program.Result result = Program.here(bench(options.split(" ", -1)));

@@ -43,7 +43,7 @@ class DuCommandTest {
             assertThat(List.of(server.run("du", "--user=other:o"), server.run("du")))
                     .allSatisfy(denied -> {
                         assertThat(denied.exitCode()).isEqualTo(1);
-                        assertThat(denied.output()).contains("a user with the role root");
+                        assertThat(denied.output()).contains("a user with the root role");
                     });
             try (HttpClient browser = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                     .build()) {
@@ -101,7 +101,7 @@ class DuCommandTest {
                     "--endpoints=127.0.0.1:" + other.getPort());
 
             assertThat(result.exitCode()).isEqualTo(1);
-            assertThat(result.output()).contains("it runs etcd, or an earlier release");
+            assertThat(result.output()).contains("it runs etcd or an earlier release");
         } finally {
             other.shutdownNow();
         }

@@ -144,7 +144,7 @@ class MainTest {
     void commandsOfTheOtherProgramAreNamedWithTheirArchive(String arguments) {
         assertThat(Main.run(arguments.split(" "))).isEqualTo(1);
         assertThat(err.toString(StandardCharsets.UTF_8)).matches(
-                "jangada: \"[a-z-]+\" is a command of jangada-proof, a program in the archive"
+                "jangada: \"[a-z-]+\" is a command of jangada-proof, which is not on the PATH\\. To install it, unpack"
                         + " jangada-proof-\\S+\\.tar\\.gz, which \"mvn package\" builds in .* PATH.*\\R");
     }
 

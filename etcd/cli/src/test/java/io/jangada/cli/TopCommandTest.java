@@ -46,7 +46,7 @@ class TopCommandTest {
             assertThat(List.of(server.run("top", "--user=other:o"), server.run("top")))
                     .allSatisfy(denied -> {
                         assertThat(denied.exitCode()).isEqualTo(1);
-                        assertThat(denied.output()).contains("a user with the role root")
+                        assertThat(denied.output()).contains("a user with the root role")
                                 .doesNotContain("flooder");
                     });
             String other = token(server, "other", "o");
@@ -109,7 +109,7 @@ class TopCommandTest {
                     "--endpoints=127.0.0.1:" + other.getPort() + "," + server.endpoint());
 
             assertThat(result.exitCode()).isEqualTo(1);
-            assertThat(result.output()).contains("it runs etcd, or an earlier release",
+            assertThat(result.output()).contains("it runs etcd or an earlier release",
                     "address 127.0.0.1");
         } finally {
             other.shutdownNow();

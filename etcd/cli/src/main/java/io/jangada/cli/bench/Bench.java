@@ -90,7 +90,8 @@ public final class Bench {
     }
 
     private static CommandFailure cannotPut(Status why) {
-        return CommandFailure.error("cannot put the keys for the run: " + Refusals.text(why));
+        return CommandFailure
+                .error("cannot preload the keys for the benchmark: " + Refusals.text(why));
     }
 
     /**

@@ -32,8 +32,8 @@ public final class Endpoints {
             for (Status last = read(etcd, endpoint, key); !last.isOk(); last = read(etcd, endpoint,
                     key)) {
                 if (System.nanoTime() - endNanos >= 0) {
-                    throw CommandFailure.error(endpoint + " does not serve after "
-                            + patience.toSeconds() + " s: " + Refusals.text(last));
+                    throw CommandFailure.error(endpoint + " did not become available within "
+                            + patience.toSeconds() + " s (--await): " + Refusals.text(last));
                 }
                 Thread.sleep(PAUSE);
             }
@@ -67,6 +67,7 @@ public final class Endpoints {
             }
         }
         throw CommandFailure
-                .error("--target is leader, but none of " + etcd.endpoints() + " leads");
+                .error("--target is leader, but none of " + etcd.endpoints()
+                        + " is the leader: add the leader to --endpoints");
     }
 }

@@ -55,7 +55,7 @@ final class Watchers implements Requests.Completion {
             call.sendMessage(request);
         }
         if (!created.await(patience.toMillis(), TimeUnit.MILLISECONDS) || firstEnd.isDone()) {
-            throw CommandFailure.error("cannot watch the keys: "
+            throw CommandFailure.error("cannot create the watchers for the benchmark: "
                     + Refusals.text(firstEnd.getNow(Status.DEADLINE_EXCEEDED)));
         }
     }

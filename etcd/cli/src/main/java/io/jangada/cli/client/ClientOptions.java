@@ -30,7 +30,7 @@ public final class ClientOptions {
     @Option(names = "--endpoints", split = ",", paramLabel = "[https://]HOST:PORT", defaultValue = DEFAULT_ENDPOINT, hidden = true, description = "Comma-separated member endpoints (default: ${DEFAULT-VALUE}).")
     private List<String> endpoints = List.of();
 
-    @Option(names = "--dial-timeout", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "Connection timeout for each of several endpoints; 0 uses the request timeout (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--dial-timeout", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "Connection timeout per endpoint, if there are several; 0 uses --command-timeout (default: ${DEFAULT-VALUE}).")
     private Duration dialTimeout = Duration.ofSeconds(2);
 
     @Option(names = "--command-timeout", paramLabel = "DURATION", defaultValue = "5s", converter = GoDurationConverter.class, hidden = true, description = "Request timeout (default: ${DEFAULT-VALUE}).")
@@ -42,14 +42,14 @@ public final class ClientOptions {
     @Option(names = "--keepalive-timeout", paramLabel = "DURATION", defaultValue = "6s", converter = GoDurationConverter.class, hidden = true, description = "Keepalive ping timeout (default: ${DEFAULT-VALUE}).")
     private Duration keepaliveTimeout = Duration.ofSeconds(6);
 
-    @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", hidden = true, description = "User name. Prompts for a missing password.")
+    @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", hidden = true, description = "User name. The command prompts for the password if you omit it.")
     private String user = "";
 
     @Option(names = "--password", paramLabel = "PASSWORD", hidden = true, description = "Password; --user then takes only the name.")
     private String password = "";
 
     @Option(names = {"-w",
-        "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", hidden = true, description = "simple, json, fields, protobuf or table (default: ${DEFAULT-VALUE}).")
+        "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", hidden = true, description = "Output format: simple, json, fields, protobuf or table (default: ${DEFAULT-VALUE}).")
     private String format = "simple";
 
     @Option(names = "--hex", fallbackValue = "true", hidden = true, description = "Print keys and values as \\xNN in the simple format, and IDs in hexadecimal in other formats.")

@@ -22,7 +22,7 @@ public final class Destination {
     @Option(names = "--dest-insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", description = "Use plaintext unless the destination's endpoint or another flag requires TLS (default: ${DEFAULT-VALUE}).")
     private boolean plainByDefault = true;
 
-    @Option(names = "--dest-user", paramLabel = "NAME[:PASSWORD]", description = "Destination user name. Prompts for a missing password.")
+    @Option(names = "--dest-user", paramLabel = "NAME[:PASSWORD]", description = "Destination user name. The command prompts for the password if you omit it.")
     private String user = "";
 
     @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "Destination password; --dest-user then takes only the name.")

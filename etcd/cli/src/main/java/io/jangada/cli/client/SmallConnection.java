@@ -76,7 +76,7 @@ final class SmallConnection implements AutoCloseable {
         byte[] body = body(new DataInputStream(tls == null ? socket.getInputStream() : tls));
         if (body.length < PREFIX_BYTES || body[0] != 0
                 || ByteBuffer.wrap(body).getInt(1) != body.length - PREFIX_BYTES) {
-            throw new IOException("the call has ended without one plain answer");
+            throw new IOException("the gRPC call did not return exactly one uncompressed response");
         }
         return Arrays.copyOfRange(body, PREFIX_BYTES, body.length);
     }
@@ -101,7 +101,8 @@ final class SmallConnection implements AutoCloseable {
             boolean isOfCall = in.readInt() == stream;
             if (body.size() + length > FRAME_BYTES_MAX || type == GO_AWAY
                     || (isOfCall && type == RESET)) {
-                throw new IOException("unexpected frame of the type " + type);
+                throw new IOException(
+                        "the server sent an unexpected or oversized HTTP/2 frame of type " + type);
             }
             byte[] payload = in.readNBytes(length);
             if (type == SETTINGS && flags != ACK) {
@@ -126,7 +127,8 @@ final class SmallConnection implements AutoCloseable {
         for (int i = 0; i < texts.length; i++) {
             byte[] text = texts[i].getBytes(StandardCharsets.US_ASCII);
             if (text.length >= LONG_TEXT_BYTES) {
-                throw new IOException("a header of " + text.length + " bytes");
+                throw new IOException("an HTTP/2 request header has " + text.length
+                        + " bytes, must have fewer than " + LONG_TEXT_BYTES);
             }
             if (i % 2 == 0) {
                 block.write(0);

@@ -44,7 +44,7 @@ final class SmallTls extends InputStream {
             }
         }
         if (!"h2".equals(engine.getApplicationProtocol())) {
-            throw new IOException("the server has not chosen HTTP/2");
+            throw new IOException("the server did not select HTTP/2 in the TLS handshake");
         }
     }
 
@@ -67,7 +67,8 @@ final class SmallTls extends InputStream {
     private void fill() throws IOException {
         while (!plain.hasRemaining()) {
             if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
-                throw new IOException("the server asks for new keys");
+                throw new IOException(
+                        "the server requested a TLS key update, which the health check client does not support");
             }
             unwrap();
         }
@@ -84,14 +85,15 @@ final class SmallTls extends InputStream {
         int count = socket.getInputStream().read(received.array(), received.position(),
                 received.remaining());
         if (count <= 0) {
-            throw new IOException("the connection ends without a whole record");
+            throw new IOException("the connection closed before a complete TLS record arrived");
         }
         received.position(received.position() + count);
     }
 
     private void finish(SSLEngineResult result) throws IOException {
         if (result.getStatus() != SSLEngineResult.Status.OK) {
-            throw new IOException("TLS reports " + result.getStatus());
+            throw new IOException(
+                    "the TLS engine returned the unexpected status " + result.getStatus());
         }
         Runnable task;
         while ((task = engine.getDelegatedTask()) != null) {

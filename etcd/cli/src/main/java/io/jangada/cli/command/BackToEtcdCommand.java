@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Undoes the import of etcd's data directory. */
-@Command(name = "back-to-etcd", description = "Roll a stopped member's data directory back to etcd's state before the import. etcd will lack all later writes. Deletes nothing.", mixinStandardHelpOptions = true)
+@Command(name = "back-to-etcd", description = "Undo the import of an etcd data directory, so that etcd can use it again. Stop the member first. etcd will not have the writes made since the import. Deletes nothing.", mixinStandardHelpOptions = true)
 public final class BackToEtcdCommand implements Callable<Integer> {
     @Option(names = "--data-dir", paramLabel = "DIRECTORY", required = true, description = "A stopped member's data directory.")
     private String dataDir = "";
@@ -30,12 +30,14 @@ public final class BackToEtcdCommand implements Callable<Integer> {
         ServerConfig config = builder.build();
         Optional<Path> kept = EtcdRollback.run(config);
         if (kept.isEmpty()) {
-            System.out.println(dataDir + " already has the data of etcd");
+            System.out.println(
+                    dataDir + " already has the data of etcd; there is nothing to roll back");
             return 0;
         }
         System.out.println(dataDir + " has the data of etcd again, as it was before the import");
-        System.out.println("etcd lacks all later writes, and all later changes of leases, users and"
-                + " members. Do the same on every member before you start etcd.");
+        System.out.println(
+                "etcd will not have the writes made since the import, including changes to leases,"
+                        + " users and members. Run this command on every member before you start etcd.");
         System.out.println("Jangada's data is kept. To save it: jangada snapshot save --data-dir "
                 + kept.get() + walFlag(config.walDir(), kept.get()) + " FILE");
         return 0;

@@ -40,13 +40,13 @@ public final class BenchCommand implements Callable<Integer> {
     @Mixin
     private BenchOptions options = new BenchOptions();
 
-    @Option(names = "--target", paramLabel = "MEMBERS", defaultValue = "all", description = "all endpoints (default), or only the leader.")
+    @Option(names = "--target", paramLabel = "MEMBERS", defaultValue = "all", description = "Endpoints that receive the load: all (default) or leader.")
     private String target = "";
 
     @Option(names = "--await", paramLabel = "SECONDS", defaultValue = "10", description = "Timeout for all endpoints to become available (default: ${DEFAULT-VALUE}).")
     private int awaitSeconds;
 
-    @Option(names = "--keep-keys", description = "Overwrite existing keys and keep them afterwards. By default, the prefix must be empty and is cleaned up.")
+    @Option(names = "--keep-keys", description = "Overwrite existing keys and keep them afterwards. By default, no key may exist under --prefix, and the benchmark deletes its keys at the end.")
     private boolean keepsKeys;
 
     @Option(names = "--no-preload", description = "Do not write the keys before a read benchmark.")
@@ -67,7 +67,8 @@ public final class BenchCommand implements Callable<Integer> {
         requireWritablePlot();
         return client.run((all, printer) -> {
             if (printer.format() == Format.FIELDS || printer.format() == Format.PROTOBUF) {
-                throw CommandFailure.badFeature("bench has the formats simple, table and json");
+                throw CommandFailure.badFeature(
+                        "bench supports only the output formats simple, table and json");
             }
             Endpoints.await(all, workload.keys().key(0), Duration.ofSeconds(awaitSeconds));
             if (!keepsKeys) {
@@ -95,7 +96,9 @@ public final class BenchCommand implements Callable<Integer> {
         }
         Path written = Files.exists(plot) ? plot : plot.toAbsolutePath().resolveSibling(".");
         if (Files.isDirectory(plot) || !Files.isWritable(written)) {
-            throw CommandFailure.badArguments("--plot is " + plot + ", which cannot be written");
+            throw CommandFailure
+                    .badArguments("cannot write the --plot file " + plot + ": choose a file in an"
+                            + " existing, writable directory");
         }
     }
 

@@ -25,16 +25,16 @@ final class BenchOptions {
     private static final long RATE_MAX = 10_000_000;
     private static final int SECONDS_MAX = 1_000_000;
 
-    @Parameters(arity = "0..1", paramLabel = "OPERATION", description = "put (default), range, serializable, txn (compare and put), watch or mixed.")
+    @Parameters(arity = "0..1", paramLabel = "OPERATION", description = "Operation to measure: put (default), range, serializable, txn (compare and put), watch or mixed.")
     private @Nullable String operation;
 
     @Option(names = "--operation", hidden = true)
     private String operationFlag = "put";
 
-    @Option(names = "--clients", split = ",", paramLabel = "N", defaultValue = "64", description = "Concurrent clients, each with one request in flight; one run per value (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--clients", split = ",", paramLabel = "N", defaultValue = "64", description = "Number of concurrent clients, each with one request in flight. With a comma-separated list, the benchmark runs once for each number (default: ${DEFAULT-VALUE}).")
     private List<Integer> clientCounts = List.of();
 
-    @Option(names = "--rate", split = ",", paramLabel = "N", defaultValue = "0", description = "Requests per second, instead of --clients; one run per value. Latency counts from each request's scheduled time.")
+    @Option(names = "--rate", split = ",", paramLabel = "N", defaultValue = "0", description = "Send this many requests per second, instead of using --clients. With a comma-separated list, the benchmark runs once for each rate. Latency is measured from each request's scheduled time.")
     private List<Double> rates = List.of();
 
     @Option(names = "--in-flight", paramLabel = "N", defaultValue = "10000", description = "Maximum requests in flight with --rate (default: ${DEFAULT-VALUE}).")
@@ -52,16 +52,16 @@ final class BenchOptions {
     @Option(names = "--keys", paramLabel = "N", defaultValue = "10000", description = "Number of keys (default: ${DEFAULT-VALUE}).")
     private long keyCount;
 
-    @Option(names = "--key-order", paramLabel = "ORDER", defaultValue = "random", description = "random (default) or sequential.")
+    @Option(names = "--key-order", paramLabel = "ORDER", defaultValue = "random", description = "Order in which keys are accessed: random (default) or sequential.")
     private String keyOrder = "";
 
     @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/jangada-bench/", description = "Key prefix (default: ${DEFAULT-VALUE}).")
     private String prefix = "";
 
-    @Option(names = "--read-percent", paramLabel = "N", defaultValue = "90", description = "Percentage of reads for mixed (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--read-percent", paramLabel = "N", defaultValue = "90", description = "Percentage of reads in the mixed benchmark (default: ${DEFAULT-VALUE}).")
     private int readPercent;
 
-    @Option(names = "--watchers", paramLabel = "N", defaultValue = "100", description = "Number of watchers for watch, each on all keys. The report counts their events (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--watchers", paramLabel = "N", defaultValue = "100", description = "Number of watchers in the watch benchmark. Each watches all keys, and the report counts the events that they receive (default: ${DEFAULT-VALUE}).")
     private int watcherCount;
 
     @Option(names = "--deadline", paramLabel = "MILLISECONDS", defaultValue = "0", description = "Request timeout; 0 (default) disables it.")
@@ -70,7 +70,7 @@ final class BenchOptions {
     @Option(names = "--connections", paramLabel = "N", defaultValue = "0", description = "Number of connections; 0 (default) spreads about eight evenly across the endpoints.")
     private int connectionCount;
 
-    @Option(names = "--threads", paramLabel = "N", defaultValue = "1", description = "Client event loops; large clusters need more (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--threads", paramLabel = "N", defaultValue = "1", description = "Number of client I/O threads; large clusters need more (default: ${DEFAULT-VALUE}).")
     private int threadCount;
 
     @Option(names = "--pids", split = ",", paramLabel = "PID", description = "Report the CPU time and memory usage of these local server processes (Linux).")
@@ -120,7 +120,8 @@ final class BenchOptions {
         require("--threads", threadCount, 1, THREADS_MAX);
         for (long pid : pids) {
             if (ProcessHandle.of(pid).isEmpty()) {
-                throw CommandFailure.badArguments("--pids has " + pid + ", which is no process");
+                throw CommandFailure.badArguments(
+                        "--pids contains " + pid + ", but no local process has this ID");
             }
         }
         return new Bench.Settings(warmUpSeconds, seconds, connectionCount, threadCount, pids);
@@ -130,13 +131,13 @@ final class BenchOptions {
     static <E extends Enum<E>> E oneOf(String flag, String text, E[] values) {
         return Arrays.stream(values).filter(one -> one.name().equalsIgnoreCase(text)).findAny()
                 .orElseThrow(() -> CommandFailure.badArguments(flag + " is " + GoText.quoted(text)
-                        + ", not one of " + Arrays.toString(values).toLowerCase(Locale.ROOT)));
+                        + ", must be one of " + Arrays.toString(values).toLowerCase(Locale.ROOT)));
     }
 
     private static void require(String flag, long value, long min, long max) {
         if (value < min || value > max) {
             throw CommandFailure
-                    .badArguments(flag + " is " + value + ", not from " + min + " to " + max);
+                    .badArguments(flag + " is " + value + ", must be from " + min + " to " + max);
         }
     }
 }

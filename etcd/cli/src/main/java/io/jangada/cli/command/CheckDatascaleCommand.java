@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Writes many keys, and prints how much memory the server at the first endpoint needs for them. */
-@Command(name = "datascale", description = "Write many keys and print their memory usage on the first endpoint, which must not use TLS.", mixinStandardHelpOptions = true)
+@Command(name = "datascale", description = "Write many keys, and print how much the first endpoint's memory usage grew. That endpoint must not use TLS.", mixinStandardHelpOptions = true)
 final class CheckDatascaleCommand implements Callable<Integer> {
     private static final String MEMORY = "process_resident_memory_bytes ";
     private static final int KEY_BYTES = 512;

@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 /** The flag {@code --consistency}: whether the whole cluster confirms a read, or one member answers from its own state. */
 final class ConsistencyFlag {
-    @Option(names = "--consistency", paramLabel = "l|s", defaultValue = "l", description = "l: linearizable; s: serializable, which may be stale (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--consistency", paramLabel = "l|s", defaultValue = "l", description = "Read consistency: l for linearizable, or s for serializable, which may be stale (default: ${DEFAULT-VALUE}).")
     private String consistency = "l";
 
     /** Takes the flags from {@code plain}. */

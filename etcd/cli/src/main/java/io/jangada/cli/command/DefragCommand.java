@@ -30,10 +30,10 @@ public final class DefragCommand implements Callable<Integer> {
     @Mixin
     private EndpointChoice choice = new EndpointChoice();
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Defragment this stopped member instead of the endpoints.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Defragment this data directory of a stopped member, instead of the endpoints.")
     private String dataDir = "";
 
-    @Option(names = "--timeout", hidden = true, description = "See hashkv.")
+    @Option(names = "--timeout", hidden = true, description = "Has no effect. Accepted for compatibility with etcdutl.")
     private String unusedTimeout = "";
 
     @Override

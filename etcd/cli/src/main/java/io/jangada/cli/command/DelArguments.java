@@ -14,10 +14,10 @@ import picocli.CommandLine.Parameters;
 /** The arguments of a deletion, on the command line and in a transaction. */
 @Command(name = "del")
 final class DelArguments implements TxnOperation {
-    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
+    @Option(names = "--prefix", description = "Delete all keys with the prefix KEY.")
     private boolean prefix;
 
-    @Option(names = "--from-key", description = "KEY and all keys after it.")
+    @Option(names = "--from-key", description = "Delete KEY and all keys after it.")
     private boolean fromKey;
 
     @Option(names = "--range", description = "Confirm a range deletion. Otherwise the command gives you 2 seconds to cancel.")

@@ -6,7 +6,8 @@ import picocli.CommandLine.Option;
 /** The flags that all commands of etcdutl share. */
 final class FileOptions {
     @Option(names = {"-w",
-        "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", description = "simple, json, fields or table (default: ${DEFAULT-VALUE}).")
+        "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", description = "Output format: simple,"
+                + " json, fields or table (default: ${DEFAULT-VALUE}).")
     private String format = "simple";
 
     @Option(names = "--timeout", paramLabel = "DURATION", description = "Ignored: the command fails immediately if the files are in use.")

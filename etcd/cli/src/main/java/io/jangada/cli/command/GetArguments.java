@@ -19,19 +19,19 @@ import picocli.CommandLine.Parameters;
 /** The arguments of a get, on the command line and in a transaction. */
 @Command(name = "get")
 final class GetArguments implements TxnOperation {
-    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
+    @Option(names = "--prefix", description = "Get all keys with the prefix KEY.")
     private boolean prefix;
 
-    @Option(names = "--from-key", description = "KEY and all keys after it.")
+    @Option(names = "--from-key", description = "Get KEY and all keys after it.")
     private boolean fromKey;
 
     @Option(names = "--limit", paramLabel = "N", defaultValue = "0", description = "Maximum number of keys; 0 means unlimited (default: ${DEFAULT-VALUE}).")
     private long limit;
 
-    @Option(names = "--order", paramLabel = "ORDER", defaultValue = "", description = "ASCEND or DESCEND (default: ASCEND).")
+    @Option(names = "--order", paramLabel = "ORDER", defaultValue = "", description = "Sort order: ASCEND or DESCEND (default: ASCEND).")
     private String order = "";
 
-    @Option(names = "--sort-by", paramLabel = "TARGET", defaultValue = "", description = "CREATE, KEY, MODIFY, VALUE or VERSION (default: KEY).")
+    @Option(names = "--sort-by", paramLabel = "TARGET", defaultValue = "", description = "Field to sort by: CREATE, KEY, MODIFY, VALUE or VERSION (default: KEY).")
     private String sortBy = "";
 
     @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Revision to read; 0 means the latest (default: ${DEFAULT-VALUE}).")

@@ -52,7 +52,7 @@ public final class MakeMirrorCommand implements Callable<Integer> {
         }
         if (operationsMax < 1) {
             throw CommandFailure
-                    .badArguments("--max-txn-ops is " + operationsMax + ", not 1 or more");
+                    .badArguments("--max-txn-ops is " + operationsMax + ", must be at least 1");
         }
         String there = withoutPrefix || !destinationPrefix.isEmpty() ? destinationPrefix : prefix;
         return client.run((etcd, printer) -> {

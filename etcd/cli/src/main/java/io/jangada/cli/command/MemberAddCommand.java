@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Adds a member. */
-@Command(name = "add", description = "Add a member. Start it afterwards.", mixinStandardHelpOptions = true)
+@Command(name = "add", description = "Add a member to the cluster. Run this command before you start the new member.", mixinStandardHelpOptions = true)
 final class MemberAddCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -34,7 +34,7 @@ public final class MigrateCommand implements Callable<Integer> {
     @Option(names = "--data-dir", paramLabel = "DIRECTORY", description = "A stopped member's data directory.")
     private String dataDir = "";
 
-    @Option(names = "--target-version", paramLabel = "X.Y", description = "The etcd version.")
+    @Option(names = "--target-version", paramLabel = "X.Y", description = "The etcd version to check the data directory against.")
     private String target = "";
 
     @Option(names = "--force", hidden = true, description = "Has no effect.")
@@ -57,12 +57,14 @@ public final class MigrateCommand implements Callable<Integer> {
             Files.newInputStream(Path.of(dataDir, "member", "identity")).close();
         } catch (IOException unreadable) {
             throw CommandFailure.error(FileErrors.denial(unreadable, Path.of(dataDir))
-                    .orElse("there is no member in " + dataDir));
+                    .orElse("there is no member in " + dataDir + ": check --data-dir"));
         }
         if (!target.equals(Versions.API)) {
             throw CommandFailure
                     .error("the data in " + dataDir + " cannot be converted to the format of etcd "
-                            + target + ": save a snapshot, and restore it with the etcdutl of etcd "
+                            + target
+                            + ": save a snapshot (with --for-older-etcd for etcd 3.4 to 3.6), and restore"
+                            + " it with the etcdutl of etcd "
                             + target);
         }
         System.err.println("storage version up-to-date\t{\"storage-version\": \"" + target + "\"}");

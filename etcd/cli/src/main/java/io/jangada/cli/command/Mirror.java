@@ -115,7 +115,9 @@ final class Mirror {
             case DELETE -> RequestOp.newBuilder().setRequestDeleteRange(
                     DeleteRangeRequest.newBuilder().setKey(there(event.getKv().getKey())))
                     .build();
-            case UNRECOGNIZED -> throw new IllegalStateException("an event of an unknown type");
+            case UNRECOGNIZED ->
+                throw new IllegalStateException("the source cluster sent a watch event that is"
+                        + " neither a put nor a delete");
         };
     }
 

@@ -10,10 +10,10 @@ import picocli.CommandLine.Option;
 
 /** The flags that choose the keys of a permission. */
 final class PermissionKeys {
-    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
+    @Option(names = "--prefix", description = "The permission covers all keys with the prefix KEY.")
     private boolean prefix;
 
-    @Option(names = "--from-key", description = "KEY and all keys after it.")
+    @Option(names = "--from-key", description = "The permission covers KEY and all keys after it.")
     private boolean fromKey;
 
     /**

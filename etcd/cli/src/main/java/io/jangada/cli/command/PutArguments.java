@@ -30,7 +30,7 @@ final class PutArguments implements TxnOperation {
     @Option(names = "--ignore-lease", description = "Keep the current lease.")
     private boolean ignoreLease;
 
-    @Parameters(paramLabel = "KEY [VALUE]", arity = "0..*", description = "Key and value. The value defaults to standard input.")
+    @Parameters(paramLabel = "KEY [VALUE]", arity = "0..*", description = "Key and value. If you omit the value, it is read from standard input.")
     private List<String> arguments = List.of();
 
     /** Takes the flags from {@code plain}. */

@@ -53,12 +53,15 @@ final class SnapshotPath {
             }
             Path ofEtcd = member.resolve("snap").resolve("db");
             if (Files.isRegularFile(ofEtcd)) {
-                throw CommandFailure.error(path + " is no snapshot file. The database of this etcd"
-                        + " member is " + ofEtcd + "; restore needs --skip-hash-check for it");
+                throw CommandFailure.error(path
+                        + " is not a snapshot file. The database of this etcd"
+                        + " member is " + ofEtcd + "; to restore that file, add --skip-hash-check");
             }
             if (Files.isDirectory(member.resolve("db"))) {
-                throw CommandFailure.error(path + " is no snapshot file. Stop the member, and make"
-                        + " one: jangada snapshot save --data-dir " + dataDir + " FILE");
+                throw CommandFailure.error(path
+                        + " is not a snapshot file. To create one from this data"
+                        + " directory, stop the member and run: jangada snapshot save --data-dir "
+                        + dataDir + " FILE");
             }
         }
         if (Files.isDirectory(path)) {

@@ -20,7 +20,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Mixin
     private RestoreOptions member = new RestoreOptions();
 
-    @Option(names = "--skip-hash-check", description = "Accept a wrong or missing SHA-256, as in a copied database.")
+    @Option(names = "--skip-hash-check", description = "Accept a file whose SHA-256 checksum is wrong or missing, such as a database copied from an etcd data directory.")
     private boolean skipHashCheck;
 
     @Option(names = "--initial-memory-map-size", paramLabel = "BYTES", hidden = true, description = "Has no effect: the database is not memory-mapped.")

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /** The argument of the downgrade commands: the target version. */
 final class TargetVersion {
-    @Parameters(paramLabel = "TARGET_VERSION", arity = "0..*", description = "For example, 3.6.")
+    @Parameters(paramLabel = "TARGET_VERSION", arity = "0..*", description = "The etcd version to downgrade to, such as 3.6.")
     private List<String> arguments = List.of();
 
     /**

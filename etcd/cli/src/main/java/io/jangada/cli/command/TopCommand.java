@@ -35,7 +35,7 @@ public final class TopCommand implements Callable<Integer> {
     @Mixin
     private EndpointChoice choice = new EndpointChoice();
 
-    @Option(names = "--sort", paramLabel = "FIGURE", description = "Sort by load (memory plus traffic; the default), requests, in, out, memory, waited or refused.")
+    @Option(names = "--sort", paramLabel = "FIGURE", description = "Column to sort by: requests, in, out, memory, waited or refused. The default, load, sorts by memory plus traffic.")
     private String order = "load";
 
     @Override
@@ -72,11 +72,13 @@ public final class TopCommand implements Callable<Integer> {
 
     private static String reason(Status refusal) {
         if (refusal.getCode() == Status.Code.UNIMPLEMENTED) {
-            return "it has no such list: it runs etcd, or an earlier release of Jangada";
+            return "the member does not support top, because it runs etcd or an earlier release of Jangada";
         }
         String text = Refusals.text(refusal);
         boolean lacksRole = refusal.getCode() == Status.Code.PERMISSION_DENIED
                 || text.equals(EtcdError.USER_EMPTY.status().getDescription());
-        return lacksRole ? text + "; give --user or --cert of a user with the role root" : text;
+        return lacksRole
+                ? text + "; use --user or --cert to authenticate as a user with the root role"
+                : text;
     }
 }

@@ -34,7 +34,9 @@ final class TracedCall {
             throw refused;
         }
         if (!show(trailers.get(), printer)) {
-            throw CommandFailure.badFeature("the member does not make timelines");
+            throw CommandFailure.badFeature(
+                    "the request succeeded, but the member returned no trace; it may be running"
+                            + " etcd or an earlier release of Jangada");
         }
     }
 

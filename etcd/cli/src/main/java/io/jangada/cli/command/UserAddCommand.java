@@ -21,7 +21,7 @@ final class UserAddCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = "--new-user-password", paramLabel = "PASSWORD", description = "The password.")
+    @Option(names = "--new-user-password", paramLabel = "PASSWORD", description = "The new user's password.")
     private String newPassword = "";
 
     @Option(names = "--no-password", description = "Allow only certificate authentication.")
@@ -30,7 +30,7 @@ final class UserAddCommand implements Callable<Integer> {
     @Mixin
     private TypedPassword typed = new TypedPassword();
 
-    @Parameters(paramLabel = "USER[:PASSWORD]", arity = "0..*", description = "User name. Prompts for a missing password.")
+    @Parameters(paramLabel = "USER[:PASSWORD]", arity = "0..*", description = "User name. The command prompts for the password if you omit it.")
     private List<String> arguments = List.of();
 
     @Override

@@ -14,10 +14,10 @@ import picocli.CommandLine.Parameters;
 /** The arguments of a watch, on the command line and in interactive mode. */
 @Command(name = "watch")
 final class WatchArguments {
-    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
+    @Option(names = "--prefix", description = "Watch all keys with the prefix KEY.")
     private boolean prefix;
 
-    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Start revision; 0 means the next (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Start revision; 0 watches only new changes (default: ${DEFAULT-VALUE}).")
     private long revision;
 
     @Option(names = "--prev-kv", description = "Also print the previous key and value.")

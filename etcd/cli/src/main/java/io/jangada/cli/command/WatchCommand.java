@@ -24,7 +24,8 @@ public final class WatchCommand implements Callable<Integer> {
     private WatchArguments arguments = new WatchArguments();
 
     @Option(names = {"-i",
-        "--interactive"}, description = "Read lines from standard input: watch [OPTIONS] KEY [RANGE_END], or progress.")
+        "--interactive"}, description = "Read commands from standard input, one per line: watch [OPTIONS] KEY"
+                + " [RANGE_END], or progress.")
     private boolean interactive;
 
     @Spec

@@ -94,9 +94,10 @@ public final class Demo {
             }
         }
         if (progress.hasStalled(elapsed)) {
-            throw new IllegalStateException("the members do not serve after "
-                    + StartProgress.STALL.toSeconds() + " s without progress; their logs are in "
-                    + folder.toAbsolutePath());
+            throw new IllegalStateException(
+                    "the members are not ready and have made no progress for "
+                            + StartProgress.STALL.toSeconds() + " s; check their logs in "
+                            + folder.toAbsolutePath());
         }
     }
 
@@ -141,7 +142,7 @@ public final class Demo {
                   curl http://%s/health
                   ./jangada get --endpoints=%s greeting      (and: put KEY VALUE)
 
-                Ctrl-C stops all three; the next demo goes on with the same data.
+                Ctrl-C stops all three members. The next demo reuses their data.
                 """.formatted(all, console, all, endpoints.getFirst(), all)));
     }
 

@@ -70,11 +70,13 @@ final class DemoConsole {
         if (!OWN_HOST.matcher(headers.get(HttpHeaderNames.HOST, "")).matches()) {
             // Another site may have pointed its own name at this machine (DNS rebinding).
             exchange.refuse(HttpResponseStatus.MISDIRECTED_REQUEST,
-                    "the demo answers only at 127.0.0.1 and localhost");
+                    "the demo does not accept this host name; use 127.0.0.1 or localhost");
         } else if (!isForMember && !isForControls) {
             sendFile(exchange);
         } else if (!isFromOwnPage(headers)) {
-            exchange.refuse(HttpResponseStatus.FORBIDDEN, "for the console's own page");
+            exchange.refuse(HttpResponseStatus.FORBIDDEN,
+                    "cross-origin request refused: only the console's own"
+                            + " page may use this API");
         } else if (isForMember) {
             forwarder.forward(exchange);
         } else {

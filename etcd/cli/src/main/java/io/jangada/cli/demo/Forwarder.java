@@ -219,7 +219,7 @@ final class Forwarder {
             } else if (isHarmless && !isToShownMember()) {
                 forward(exchange);
             } else {
-                fail(exchange, member.name() + " did not answer"
+                fail(exchange, member.name() + " did not respond"
                         + (isHarmless ? "" : "; the request may still take effect"));
             }
         }

@@ -38,7 +38,7 @@ final class Loopback {
                 .channel(NioServerSocketChannel.class).childHandler(initializer(accepted))
                 .bind(ADDRESS, port).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException("cannot listen at " + ADDRESS + ":" + port + ": "
+            throw new IOException("cannot listen on " + ADDRESS + ":" + port + ": "
                     + bound.cause().getMessage(), bound.cause());
         }
         return bound.channel();

@@ -51,7 +51,7 @@ final class RotationPolicy extends TriggeringPolicyBase<String> implements Rolli
         try {
             backups.add();
         } catch (IOException failed) {
-            throw new RolloverFailure("cannot rename " + path, failed);
+            throw new RolloverFailure("log rotation failed: cannot rename " + path, failed);
         }
         background.execute(this::cleanUp);
     }
@@ -60,7 +60,7 @@ final class RotationPolicy extends TriggeringPolicyBase<String> implements Rolli
         try {
             backups.cleanUp();
         } catch (IOException failed) {
-            addWarn("cannot clean up old files of " + path, failed);
+            addWarn("cannot clean up the rotated log files of " + path, failed);
         }
     }
 

@@ -118,7 +118,8 @@ public final class GoJson {
             case Verbatim(String json) -> text.append(json);
             default -> {
                 if (value != NULL) {
-                    throw new IllegalArgumentException("no JSON value: " + value);
+                    throw new IllegalArgumentException(
+                            "cannot convert this value to JSON: " + value);
                 }
                 text.append("null");
             }

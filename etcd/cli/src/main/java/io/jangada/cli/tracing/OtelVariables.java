@@ -63,7 +63,8 @@ record OtelVariables(Map<String, String> environment, Consumer<String> warnings)
     private <T> Optional<T> checked(String name, String expected, @Nullable T parsed) {
         if (parsed == null) {
             text(name).ifPresent(value -> warnings.accept(
-                    name + " is \"" + value + "\", not " + expected + "; it has no effect"));
+                    name + " is \"" + value + "\", must be " + expected
+                            + "; ignoring this variable"));
         }
         return Optional.ofNullable(parsed);
     }
@@ -91,8 +92,8 @@ record OtelVariables(Map<String, String> environment, Consumer<String> warnings)
             if (!key.isEmpty() && value != null && isValid.test(key, value)) {
                 pairs.put(key, value);
             } else {
-                warnings.accept("item " + place + " of " + name + " is not " + form
-                        + " with a percent-encoded value; it has no effect");
+                warnings.accept("item " + place + " of " + name + " must have the form " + form
+                        + " with a percent-encoded value; ignoring this item");
             }
         }
         return pairs;

@@ -80,6 +80,7 @@ record SdkSettings(OtelVariables variables) {
                 .ifPresent(exporter::setCompression);
         variables.millis(variables.ofExporter("TIMEOUT")).ifPresent(exporter::setTimeout);
         return new CountingExporter(exporter.build(), count -> LOGGER
-                .warn("the collector did not answer, and spans were dropped count={}", count));
+                .warn("spans were dropped because exports to the OpenTelemetry collector failed; exporting has"
+                        + " resumed count={}", count));
     }
 }

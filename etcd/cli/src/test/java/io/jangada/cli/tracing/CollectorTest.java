@@ -192,7 +192,8 @@ class CollectorTest {
 
     @ParameterizedTest
     @CsvSource({"BSP_MAX_QUEUE_SIZE, 1048577, from 1 to 1048576",
-        "EXPORTER_OTLP_TIMEOUT, 5s, not a number", "EXPORTER_OTLP_COMPRESSION, zip, gzip or none",
+        "EXPORTER_OTLP_TIMEOUT, 5s, must be a number",
+        "EXPORTER_OTLP_COMPRESSION, zip, gzip or none",
         "RESOURCE_ATTRIBUTES, 'a=b,c=%', item 2", "EXPORTER_OTLP_HEADERS, secret, item 1",
         "EXPORTER_OTLP_HEADERS, a b=secret, item 1", "EXPORTER_OTLP_HEADERS, a=secret%0A, item 1"})
     void anInvalidValueOnlyCausesAWarning(String name, String value, String advice)

@@ -43,14 +43,15 @@ public final class DuCommand implements Callable<Integer> {
         Status status = refused.getStatus();
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             return CommandFailure.error(
-                    "the member cannot measure its keys: it runs etcd, or an earlier release of Jangada");
+                    "the member does not support du, because it runs etcd or an earlier release of Jangada");
         }
         String text = Refusals.text(status);
         boolean lacksRole = status.getCode() == Status.Code.PERMISSION_DENIED
                 || text.equals(EtcdError.USER_EMPTY.status().getDescription());
         return lacksRole
                 ? CommandFailure
-                        .error(text + "; give --user or --cert of a user with the role root")
+                        .error(text
+                                + "; use --user or --cert to authenticate as a user with the root role")
                 : refused;
     }
 }

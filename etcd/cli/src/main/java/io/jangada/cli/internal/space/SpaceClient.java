@@ -45,7 +45,8 @@ final class SpaceClient {
             }
             if (System.nanoTime() - toldNanos >= PROGRESS_INTERVAL.toNanos()) {
                 toldNanos = System.nanoTime();
-                StandardError.say("measuring the keys: " + GoText.size(response.getScannedBytes()));
+                StandardError.say("measuring the keys: " + GoText.size(response.getScannedBytes())
+                        + " scanned so far");
             }
             response = ClientCalls.blockingUnaryCall(member, ReportService.SPACE,
                     within(stepMillis), step);
