@@ -22,7 +22,7 @@ final class ConformanceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (!Files.isDirectory(folder)) {
-            throw new IllegalArgumentException("no folder " + folder);
+            throw new IllegalArgumentException(folder + " is not a directory");
         }
         List<Path> files = ConformanceRunner.files(folder);
         if (files.isEmpty()) {

@@ -75,10 +75,10 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--tick", paramLabel = "MS", description = "Tick and heartbeat interval, in virtual milliseconds (default: derived from the seed).")
     private @Nullable Integer tick;
 
-    @Option(names = "--shrink", paramLabel = "RUNS", description = "Maximum runs for shrinking a failing scenario (default: 60).")
+    @Option(names = "--shrink", paramLabel = "RUNS", description = "Maximum number of runs spent on reducing a failing scenario to a smaller one (default: 60).")
     private int shrinkRuns = 60;
 
-    @Option(names = "--require-marks", description = "Fail unless the run covers every marked rare code path. Intended for long runs.")
+    @Option(names = "--require-marks", description = "Fail unless the run reaches every rare code path that the simulator tracks. Intended for long runs.")
     private boolean requireMarks;
 
     @Override
@@ -99,7 +99,7 @@ final class SimulateCommand implements Callable<Integer> {
         List<String> missing = Marks.missing(result.marks());
         System.out.println("reached " + (Marks.all().size() - missing.size()) + " of "
                 + Marks.all().size() + " rare points"
-                + (missing.isEmpty() ? "" : "; not: " + String.join(", ", missing)));
+                + (missing.isEmpty() ? "" : "; not reached: " + String.join(", ", missing)));
         if (result.broken() > 0) {
             return 1;
         }
@@ -159,9 +159,10 @@ final class SimulateCommand implements Callable<Integer> {
     private static Fault fault(String name) {
         Optional<Fault> found = EnumSet.allOf(Fault.class).stream()
                 .filter(one -> Replay.name(one).equals(name.toLowerCase(Locale.ROOT))).findFirst();
-        return found.orElseThrow(() -> new IllegalArgumentException("--faults: no fault \"" + name
-                + "\"; there are "
-                + EnumSet.allOf(Fault.class).stream().map(Replay::name).toList()));
+        return found
+                .orElseThrow(() -> new IllegalArgumentException("--faults: unknown fault \"" + name
+                        + "\"; the faults are "
+                        + EnumSet.allOf(Fault.class).stream().map(Replay::name).toList()));
     }
 
     private static void printBroken(Verdict verdict) {
@@ -172,11 +173,13 @@ final class SimulateCommand implements Callable<Integer> {
     }
 
     private void explain(Verdict.Broken broken) {
-        System.out.println("looking for a smaller scenario, in at most " + shrinkRuns + " runs");
+        System.out.println("looking for a smaller scenario that also fails, in at most "
+                + shrinkRuns + " runs");
         Verdict.Broken smallest = Shrinking.shrink(broken, shrinkRuns);
         System.out.println(smallest.scenario());
         Replay.timeline(smallest).forEach(line -> System.out.println("  " + line));
         System.out.println("again:\n  " + Replay.command(smallest.scenario()));
-        System.out.println("as a test:\n" + Replay.test(smallest).indent(2));
+        System.out
+                .println("to reproduce the failure as a test:\n" + Replay.test(smallest).indent(2));
     }
 }

@@ -18,7 +18,7 @@ class SimulateCommandTest {
         Ended ended = run("--seed", "1", "--seeds", "2", "--time", "2s", "--faults", "none",
                 "--jobs", "2");
         assertThat(ended.out()).startsWith("seeds 1 to 2").contains("2 seeds, 0 broken: ")
-                .contains(" simulated hours a minute").contains("rare points; not: ");
+                .contains(" simulated hours a minute").contains("rare points; not reached: ");
         assertThat(ended.code()).isZero();
     }
 
@@ -45,8 +45,9 @@ class SimulateCommandTest {
 
     @Test
     void invalidOptionsAreRefused() {
-        assertThat(run("--faults", "crash,rain").err()).startsWith("jangada: --faults: no fault "
-                + "\"rain\"; there are [crash, kill, ");
+        assertThat(run("--faults", "crash,rain").err())
+                .startsWith("jangada: --faults: unknown fault "
+                        + "\"rain\"; the faults are [crash, kill, ");
         assertThat(run("--faults", "rain").code()).isEqualTo(2);
         assertThat(run("--time", "soon").code()).isEqualTo(2);
         assertThat(run("--seeds", "0").code()).isEqualTo(2);

@@ -54,7 +54,7 @@ class TortureIT {
     @Test
     void clusterThatCannotStartIsReported(@TempDir Path folder) throws Exception {
         Ended ended = torture(folder, "--server", "/bin/false", "--time", "1s");
-        assertThat(ended.output).contains("has exited before the first fault");
+        assertThat(ended.output).contains("exited before the first fault");
         assertThat(ended.code).isEqualTo(2);
         assertThat(Proof.run("torture", "--faults", "flood")).isEqualTo(2);
         assertThat(Proof.run("torture", "--flood")).isEqualTo(2);

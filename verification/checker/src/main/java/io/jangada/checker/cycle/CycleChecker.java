@@ -107,7 +107,8 @@ public final class CycleChecker {
             return Optional.empty();
         }
         List<Operation> operations = new ArrayList<>();
-        StringBuilder what = new StringBuilder("each comes before the next: ");
+        StringBuilder what = new StringBuilder(
+                "these operations form a dependency cycle, so no order can explain them: ");
         for (int i = 0; i < cycle.size(); i++) {
             if (cycle.get(i) < dependencies.operationCount()) {
                 Operation operation = dependencies.operation(cycle.get(i));

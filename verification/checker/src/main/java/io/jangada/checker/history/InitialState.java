@@ -20,12 +20,14 @@ public record InitialState(long revision, List<KeyValue> kvs) {
     public InitialState {
         kvs = List.copyOf(kvs);
         if (revision < 0) {
-            throw new IllegalArgumentException("negative revision " + revision);
+            throw new IllegalArgumentException(
+                    "the initial revision is " + revision + ", must not be negative");
         }
         for (KeyValue kv : kvs) {
             if (kv.modRevision() > revision || !kv.isPresent()) {
-                throw new IllegalArgumentException("key of revision " + kv.modRevision()
-                        + " in a store of revision " + revision);
+                throw new IllegalArgumentException(
+                        "a key of the initial state has mod revision " + kv.modRevision()
+                                + ", which is not valid for a store at revision " + revision);
             }
         }
     }

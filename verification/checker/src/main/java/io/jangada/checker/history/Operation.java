@@ -32,8 +32,8 @@ public record Operation(int id, long client, long callNanos, long returnNanos, R
                     + ", before its call at " + callNanos);
         }
         if (!fits(request, response)) {
-            throw new IllegalArgumentException("operation " + id + ": "
-                    + response.getClass().getSimpleName() + " answers no "
+            throw new IllegalArgumentException("operation " + id + ": a response of type "
+                    + response.getClass().getSimpleName() + " does not match a request of type "
                     + request.getClass().getSimpleName());
         }
     }

@@ -35,7 +35,8 @@ public sealed interface WatchResponse {
         public Events {
             events = List.copyOf(events);
             if (events.isEmpty()) {
-                throw new IllegalArgumentException("no events");
+                throw new IllegalArgumentException(
+                        "a watch response of type events must have at least one event");
             }
         }
     }

@@ -31,7 +31,8 @@ final class BoundedLines {
                 at++;
             }
             if (line.length() + (at - start) > lineCharsMax) {
-                throw new BadFieldException("longer than " + lineCharsMax + " chars");
+                throw new BadFieldException(
+                        "the line is longer than " + lineCharsMax + " characters");
             }
             line.append(buffer, start, at - start);
             boolean isWhole = at < end;

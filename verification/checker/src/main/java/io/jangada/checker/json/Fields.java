@@ -31,11 +31,11 @@ final class Fields {
             reader.setStrictness(Strictness.STRICT);
             JsonElement element = JsonParser.parseReader(reader);
             if (reader.peek() != JsonToken.END_DOCUMENT) {
-                throw new BadFieldException("more than one value");
+                throw new BadFieldException("the line contains more than one JSON value");
             }
             return object("the line", element);
         } catch (JsonParseException | IOException | IllegalStateException ignored) {
-            throw new BadFieldException("not exactly one valid JSON value");
+            throw new BadFieldException("the line must contain exactly one valid JSON value");
         }
     }
 
@@ -62,7 +62,7 @@ final class Fields {
         if (element.isJsonPrimitive() && element.getAsJsonPrimitive().isBoolean()) {
             return element.getAsBoolean();
         }
-        throw new BadFieldException(name + " is neither true nor false");
+        throw new BadFieldException(name + " must be true or false");
     }
 
     String text(String name) throws BadFieldException {
@@ -121,7 +121,7 @@ final class Fields {
                 return each;
             }
         }
-        throw new BadFieldException(name + " is " + text);
+        throw new BadFieldException(name + " has the unknown value " + text);
     }
 
     private JsonArray array(String name) throws BadFieldException {

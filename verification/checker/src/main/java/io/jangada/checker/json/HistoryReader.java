@@ -89,7 +89,9 @@ public final class HistoryReader {
         } else {
             Started watch = watches.get(id(fields, "watch"));
             if (watch == null) {
-                throw new BadFieldException("watch " + fields.number("watch") + " has not begun");
+                throw new BadFieldException(
+                        "watch " + fields.number("watch") + " has a response, but no earlier"
+                                + " line contains its request");
             }
             watch.responses().add(WatchCodec.readResponse(fields));
         }
@@ -98,8 +100,9 @@ public final class HistoryReader {
     private void takeHead(Fields fields) throws BadFieldException {
         if (!fields.text("format").equals(HistoryWriter.FORMAT)
                 || fields.number("version") != HistoryWriter.VERSION) {
-            throw new BadFieldException("not format " + HistoryWriter.FORMAT + ", version "
-                    + HistoryWriter.VERSION);
+            throw new BadFieldException(
+                    "the first line must declare format " + HistoryWriter.FORMAT + ", version "
+                            + HistoryWriter.VERSION);
         }
         initial = new InitialState(fields.number("revision"), Values.readKvs(fields, "kvs"));
         omitted = new HashSet<>(fields.numbers("omitted"));
@@ -110,7 +113,8 @@ public final class HistoryReader {
         Watch watch = new Watch(id, fields.number("client"), fields.number("call"),
                 WatchCodec.readRequest(fields.fields("request")), List.of());
         if (watches.putIfAbsent(id, new Started(watch, new ArrayList<>())) != null) {
-            throw new BadFieldException("watch " + id + " begins twice");
+            throw new BadFieldException(
+                    "watch " + id + " has a second request; give each watch its own number");
         }
     }
 
@@ -128,7 +132,8 @@ public final class HistoryReader {
     private static int id(Fields fields, String name) throws BadFieldException {
         long number = fields.number(name);
         if (number < 0 || number > Integer.MAX_VALUE) {
-            throw new BadFieldException(name + " is " + number);
+            throw new BadFieldException(
+                    name + " is " + number + ", must be from 0 to " + Integer.MAX_VALUE);
         }
         return (int) number;
     }

@@ -14,8 +14,9 @@ final class ResponseCodec {
     static void write(JsonWriter out, Response response) throws IOException {
         out.beginObject();
         switch (response) {
-            case Response.Unknown ignored -> throw new IllegalArgumentException("an unknown "
-                    + "outcome has no JSON");
+            case Response.Unknown ignored ->
+                throw new IllegalArgumentException("an operation with an unknown"
+                        + " outcome has no response to write as JSON");
             case Response.Refused(Response.Reason reason) -> {
                 out.name("type").value("refused");
                 Values.write(out, "reason", reason);

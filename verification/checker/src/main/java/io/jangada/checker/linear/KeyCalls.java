@@ -50,7 +50,8 @@ public final class KeyCalls {
      */
     public static List<Call<Part, Nothing>> of(History history) {
         if (!history.initial().kvs().isEmpty()) {
-            throw new IllegalArgumentException("the store was not empty at first");
+            throw new IllegalArgumentException(
+                    "checking each key separately requires a history that starts with an empty store");
         }
         KeyCalls made = new KeyCalls();
         history.operations().forEach(each -> made.collectKeys(each.request()));

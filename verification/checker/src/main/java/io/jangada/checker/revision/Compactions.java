@@ -70,8 +70,8 @@ final class Compactions {
                 yield earlier == null
                         ? null
                         : Violated.of(ViolationKind.COMPACTED_READ, "revision " + range.revision()
-                                + " was read after all before " + revisionOf(earlier)
-                                + " was compacted", operation, earlier);
+                                + " was read, although the store had already been compacted to revision "
+                                + revisionOf(earlier), operation, earlier);
             }
             case Response.Refused(Response.Reason reason) -> checkRefusal(operation, range, reason);
             default -> null;
@@ -82,17 +82,18 @@ final class Compactions {
             Response.Reason reason) {
         if (reason == Response.Reason.COMPACTED
                 && !mayHave(range.revision() + 1, operation.returnNanos())) {
-            return Violated.of(ViolationKind.WRONG_REFUSAL, "revision " + range.revision()
-                    + " was refused as compacted, which it was not", operation);
+            return Violated.of(ViolationKind.WRONG_REFUSAL, "a read at revision " + range.revision()
+                    + " was refused as compacted, but no recorded compaction can have removed that revision",
+                    operation);
         }
         int before = ledger.observations().highestBefore(operation.callNanos());
         if (reason == Response.Reason.FUTURE_REVISION
                 && range.consistency() == Request.Consistency.LINEARIZABLE
                 && before != Observations.NONE
                 && ledger.observations().revision(before) >= range.revision()) {
-            return Violated.of(ViolationKind.WRONG_REFUSAL, "revision " + range.revision()
-                    + " was refused as one to come, but "
-                    + ledger.observations().revision(before) + " had been shown", operation);
+            return Violated.of(ViolationKind.WRONG_REFUSAL, "a read at revision " + range.revision()
+                    + " was refused as a future revision, but a client had already seen revision "
+                    + ledger.observations().revision(before), operation);
         }
         return null;
     }
@@ -100,14 +101,19 @@ final class Compactions {
     private @Nullable Violated checkCompact(Operation operation, Request.Compact compact,
             Response.Compact done) {
         if (compact.revision() > done.revision()) {
-            return Violated.of(ViolationKind.WRONG_RESPONSE, "revision " + compact.revision()
-                    + " was compacted when the store was at " + done.revision(), operation);
+            return Violated.of(ViolationKind.WRONG_RESPONSE,
+                    "a compaction to revision " + compact.revision()
+                            + " succeeded, although the store was only at revision "
+                            + done.revision(),
+                    operation);
         }
         Operation earlier = compactedBefore(operation, compact.revision() - 1);
         return earlier == null
                 ? null
-                : Violated.of(ViolationKind.WRONG_RESPONSE, "revision " + compact.revision()
-                        + " was compacted again after " + revisionOf(earlier), operation, earlier);
+                : Violated.of(ViolationKind.WRONG_RESPONSE, "a compaction to revision "
+                        + compact.revision()
+                        + " succeeded, although the store had already been compacted to revision "
+                        + revisionOf(earlier), operation, earlier);
     }
 
     /**

@@ -42,22 +42,23 @@ final class Diagnosis {
         }
         if (expected instanceof Response.Put should && told instanceof Response.Put is
                 && !should.prevKv().equals(is.prevKv())) {
-            return violated(ViolationKind.WRONG_PREV_KV, "was told " + is.prevKv()
-                    + " as the version before, which is " + should.prevKv());
+            return violated(ViolationKind.WRONG_PREV_KV, "received " + is.prevKv()
+                    + " as the previous version instead of " + should.prevKv());
         }
         if (expected instanceof Response.DeleteRange should
                 && told instanceof Response.DeleteRange is && should.deleted() == is.deleted()) {
-            return violated(ViolationKind.WRONG_PREV_KV, "was told " + is.prevKvs()
-                    + " as the versions before, which are " + should.prevKvs());
+            return violated(ViolationKind.WRONG_PREV_KV, "received " + is.prevKvs()
+                    + " as the previous versions instead of " + should.prevKvs());
         }
         return violated(ViolationKind.WRONG_RESPONSE,
-                "was told " + told + " instead of " + expected);
+                "received " + told + " instead of " + expected);
     }
 
     private Violated ofTxn(Response.Txn should, Response.Txn is) {
         if (should.succeeded() != is.succeeded()) {
-            return violated(ViolationKind.WRONG_COMPARE, "took the branch of "
-                    + (is.succeeded() ? "success" : "failure") + " where the conditions say "
+            return violated(ViolationKind.WRONG_COMPARE, "took the "
+                    + (is.succeeded() ? "success" : "failure")
+                    + " branch of its transaction, but the comparisons evaluate to "
                     + (should.succeeded() ? "success" : "failure"));
         }
         if (should.responses().size() == is.responses().size()) {
@@ -67,7 +68,7 @@ final class Diagnosis {
                 }
             }
         }
-        return violated(ViolationKind.WRONG_RESPONSE, "was told " + is + " instead of " + should);
+        return violated(ViolationKind.WRONG_RESPONSE, "received " + is + " instead of " + should);
     }
 
     private Violated ofRange(Response.Range should, Response.Range is) {
@@ -79,9 +80,9 @@ final class Diagnosis {
         KeyValue right = at < should.kvs().size() ? should.kvs().get(at) : KeyValue.NONE;
         KeyValue told = at < is.kvs().size() ? is.kvs().get(at) : KeyValue.NONE;
         if (!right.isPresent() && !told.isPresent()) {
-            return violated(ViolationKind.WRONG_READ, "was told a count of " + is.count()
-                    + (is.more() ? " and more" : "") + " instead of " + should.count()
-                    + (should.more() ? " and more" : ""));
+            return violated(ViolationKind.WRONG_READ, "received a count of " + is.count()
+                    + (is.more() ? " with more=true" : "") + " instead of " + should.count()
+                    + (should.more() ? " with more=true" : ""));
         }
         if (right.isPresent() && told.isPresent() && !right.key().equals(told.key())) {
             // The other response lacks the lower of the two keys.
@@ -95,7 +96,7 @@ final class Diagnosis {
      * Returns the violation for one key. At most one of the two versions is {@link KeyValue#NONE}.
      */
     private Violated ofKey(Response.Range is, KeyValue right, KeyValue told) {
-        String what = "at revision " + revision + " was told " + told + " instead of " + right;
+        String what = "at revision " + revision + " received " + told + " instead of " + right;
         if (told.modRevision() > revision) {
             return violated(ViolationKind.READ_FROM_FUTURE, what);
         }

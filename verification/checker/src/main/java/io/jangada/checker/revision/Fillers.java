@@ -135,12 +135,14 @@ final class Fillers {
     /** Returns the violation for a {@code revision} without a possible cause. */
     Violated unexplained(long revision, Found found) {
         if (found.early().isEmpty()) {
-            return claimed(ViolationKind.UNEXPLAINED_REVISION, "nothing can have made revision "
-                    + revision, revision);
+            return claimed(ViolationKind.UNEXPLAINED_REVISION,
+                    "no recorded write or lease expiry can have created revision "
+                            + revision,
+                    revision);
         }
         return claimed(ViolationKind.EARLY_LEASE_EXPIRY, "revision " + revision
                 + " looks like the expiry of lease " + found.early().getFirst()
-                + ", whose time was not over", revision);
+                + ", whose TTL had not elapsed yet", revision);
     }
 
     /** Returns a violation with the operation or watcher that saw the revision first. */

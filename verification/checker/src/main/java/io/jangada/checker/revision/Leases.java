@@ -99,17 +99,18 @@ final class Leases {
     String objection(long lease, long revision, long knownByNanos) {
         Life life = lives.get(lease);
         if (!wasInUse && (life == null || life.grants == 0)) {
-            return "lease " + lease + ", which nobody granted";
+            return "lease " + lease + ", which was never granted";
         }
         if (life == null || life.grants > 1) {
             return null;
         }
         if (!wasInUse
                 && (revision <= life.grantRevision || life.grantCallNanos > knownByNanos)) {
-            return "lease " + lease + ", which was granted later, at " + life.grantRevision;
+            return "lease " + lease + ", which was granted later, at revision "
+                    + life.grantRevision;
         }
         return revision > life.revokeRevision && !mayBeginAfter(lease, life.revokeRevision)
-                ? "lease " + lease + ", which was revoked at " + life.revokeRevision
+                ? "lease " + lease + ", which was revoked at revision " + life.revokeRevision
                 : null;
     }
 

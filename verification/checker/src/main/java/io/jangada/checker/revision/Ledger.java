@@ -177,7 +177,8 @@ final class Ledger {
     }
 
     private Violated inventedRevision() {
-        String what = "revision " + last + " was shown, but there are too few writes for "
+        String what = "a client saw revision " + last
+                + ", but the history has too few writes to create "
                 + (last - base) + " revisions";
         for (int i = 0; i < observations.count(); i++) {
             if (observations.revision(i) == last) {
@@ -188,7 +189,9 @@ final class Ledger {
                                 history.watches().get(~source));
             }
         }
-        throw new IllegalStateException("nobody was shown " + last);
+        throw new IllegalStateException(
+                "bug in the checker: cannot find the response that contains the"
+                        + " highest revision, " + last);
     }
 
     private void fill() {
@@ -240,14 +243,16 @@ final class Ledger {
         long revision = operation.response().revision();
         if (revision <= base) {
             violation = Violated.of(ViolationKind.WRITE_BACK_IN_TIME, "a write got revision "
-                    + revision + " in a store that was at " + base, operation);
+                    + revision + ", but the history started with the store already at revision "
+                    + base, operation);
             return;
         }
         int at = (int) (revision - base);
         if (claims[at] != HOLE) {
             violation = claims[at] == OMITTED
                     ? Violated.of(ViolationKind.DUPLICATE_REVISION, "revision " + revision
-                            + " belongs to a write that was left out", operation)
+                            + " belongs to a recorded write, but the history also lists it as omitted",
+                            operation)
                     : Violated.of(ViolationKind.DUPLICATE_REVISION, "two writes got revision "
                             + revision, operation, operations.get(claims[at]));
             return;
@@ -262,7 +267,7 @@ final class Ledger {
         }
         if (revision > last) {
             violation = Violated.of(ViolationKind.READ_FROM_FUTURE, "a read at revision " + revision
-                    + " was answered when nobody had seen one beyond " + last, operations.get(i));
+                    + " succeeded, but no client saw a revision above " + last, operations.get(i));
             return;
         }
         int at = (int) (revision - base);

@@ -45,13 +45,14 @@ final class RealTime {
     private @Nullable Violated check(Operation operation, Response.Done done) {
         if (done.revision() == 0 && ledger.base() > 0
                 && !(done instanceof Response.LeaseKeepAlive)) {
-            return Violated.of(ViolationKind.WRONG_RESPONSE, "was answered without a revision",
+            return Violated.of(ViolationKind.WRONG_RESPONSE, "a response is missing its revision",
                     operation);
         }
         if (operation.request() instanceof Request.Range range
                 && range.revision() > done.revision()) {
             return Violated.of(ViolationKind.READ_FROM_FUTURE, "a read at revision "
-                    + range.revision() + " was answered when the store was at " + done.revision(),
+                    + range.revision() + " succeeded, although the store was only at revision "
+                    + done.revision(),
                     operation);
         }
         if (!Effects.isLinearizable(operation)) {
@@ -59,8 +60,10 @@ final class RealTime {
         }
         boolean isWrite = Effects.madeRevision(done);
         if (!isWrite && done.revision() < ledger.base()) {
-            return Violated.of(ViolationKind.STALE_READ, "shows revision " + done.revision()
-                    + " of a store that was at " + ledger.base() + " from the beginning",
+            return Violated.of(ViolationKind.STALE_READ,
+                    "an operation returned revision " + done.revision()
+                            + ", but the history started with the store already at revision "
+                            + ledger.base(),
                     operation);
         }
         int before = observations.highestBefore(operation.callNanos());
@@ -77,8 +80,11 @@ final class RealTime {
     }
 
     private Violated staleRead(Operation operation, long revision, int before) {
-        return withSource(ViolationKind.STALE_READ, "shows revision " + revision + " although "
-                + observations.revision(before) + " was shown before it was called", operation,
+        return withSource(ViolationKind.STALE_READ,
+                "an operation returned revision " + revision
+                        + ", although a client had seen revision " + observations.revision(before)
+                        + " before the operation started",
+                operation,
                 before);
     }
 
@@ -88,8 +94,8 @@ final class RealTime {
                 && Effects.madeRevision(ledger.operation(source).response());
         return withSource(
                 seenByWrite ? ViolationKind.WRITE_BACK_IN_TIME : ViolationKind.READ_FROM_FUTURE,
-                "a write made revision " + revision + " although "
-                        + observations.revision(before) + " was shown before it was called",
+                "a write created revision " + revision + ", although a client had seen revision "
+                        + observations.revision(before) + " before the write started",
                 operation, before);
     }
 

@@ -77,8 +77,8 @@ final class Replay {
                 agrees = takeNext(choice);
             }
             if (steps + fillers.tries() > stepsMax) {
-                return new Verdict.Undecided("more than " + stepsMax
-                        + " steps: too many revisions whose writers nobody knows");
+                return new Verdict.Undecided("the check exceeded its limit of " + stepsMax
+                        + " steps: too many revisions have no acknowledged write");
             }
             boolean isEnd = log.last() == ledger.last();
             agrees = isEnd ? watchesAgree() : step(log.last() + 1);
@@ -149,7 +149,8 @@ final class Replay {
         }
         if (filler == null) {
             throw new IllegalStateException(
-                    "no possible cause left for revision " + choice.revision());
+                    "bug in the checker: backtracking found no remaining write or lease expiry to try for revision "
+                            + choice.revision());
         }
         steps++;
         fillers.use(filler, choice.revision());
@@ -186,7 +187,8 @@ final class Replay {
 
     private @Nullable String objection(long lease, long revision) {
         return revision > fillers.endOf(lease)
-                ? "lease " + lease + ", which had ended at " + fillers.endOf(lease)
+                ? "lease " + lease + ", which had expired or been revoked at revision "
+                        + fillers.endOf(lease)
                 : leases.objection(lease, revision, ledger.knownByNanos(revision));
     }
 
@@ -225,7 +227,9 @@ final class Replay {
         return fillers.revisionOf(operation) == revision || !keys.isAttached(revoke.lease())
                 || contradicted(() -> Violated.of(ViolationKind.WRONG_RESPONSE, "operation "
                         + operation.id() + " revoked lease " + revoke.lease() + " at revision "
-                        + revision + ", where it has the keys " + keys.attachedTo(revoke.lease()),
+                        + revision
+                        + ", but these keys were still attached to the lease at that revision: "
+                        + keys.attachedTo(revoke.lease()),
                         operation));
     }
 

@@ -85,8 +85,9 @@ public final class WatchChecker {
             from = to;
         }
         if (response.revision() < events.getLast().revision()) {
-            return violated(ViolationKind.WATCH_WRONG_EVENT, "was told events of revision "
-                    + events.getLast().revision() + " in a response of revision "
+            return violated(ViolationKind.WATCH_WRONG_EVENT, "received events of revision "
+                    + events.getLast().revision()
+                    + " in a response whose header has the lower revision "
                     + response.revision());
         }
         return null;
@@ -99,13 +100,13 @@ public final class WatchChecker {
         }
         if (revision > log.last()) {
             return violated(ViolationKind.WATCH_WRONG_EVENT,
-                    "was told of revision " + revision + ", which nobody made");
+                    "received revision " + revision + ", which no write created");
         }
         long gap = firstWanted(nextRevision, revision - 1);
         if (gap != 0) {
             return violated(
                     toldLater(gap, place) ? ViolationKind.WATCH_ORDER : ViolationKind.WATCH_GAP,
-                    "was told revision " + revision + " without "
+                    "received revision " + revision + ", but missed "
                             + wanted(gap) + " of revision " + gap);
         }
         boolean isOfBefore = revision > InitialState.EMPTY.revision() && revision <= log.base();
@@ -125,13 +126,14 @@ public final class WatchChecker {
     private Violated again(long revision, List<Event> events) {
         if (revision <= progressRevision) {
             return violated(ViolationKind.WATCH_PROGRESS,
-                    "was told " + events + " after progress to "
+                    "received " + events + " after a progress notification for revision "
                             + progressRevision);
         }
         return told.contains(events.getFirst())
-                ? violated(ViolationKind.WATCH_DUPLICATE, "was told twice: " + events)
-                : violated(ViolationKind.WATCH_ORDER, "was told revision " + revision
-                        + " when it had been told all before " + nextRevision);
+                ? violated(ViolationKind.WATCH_DUPLICATE, "received duplicate events: " + events)
+                : violated(ViolationKind.WATCH_ORDER, "received revision " + revision
+                        + " out of order, when the next revision had to be at least "
+                        + nextRevision);
     }
 
     private @Nullable Violated differ(long revision, List<Event> expected, List<Event> events,
@@ -139,45 +141,49 @@ public final class WatchChecker {
         if (Told.match(expected, events)) {
             return compactions.mayHave(revision, atNanos)
                     ? null // The previous version was compacted.
-                    : violated(ViolationKind.WATCH_WRONG_PREV_KV, "got no previous versions with "
-                            + events);
+                    : violated(ViolationKind.WATCH_WRONG_PREV_KV,
+                            "received events without their previous versions (prev_kv): "
+                                    + events);
         }
         Set<Event> once = new HashSet<>(events);
         if (once.size() < events.size()) {
-            return violated(ViolationKind.WATCH_DUPLICATE, "was told twice: " + events);
+            return violated(ViolationKind.WATCH_DUPLICATE, "received duplicate events: " + events);
         }
         List<Event> full = log.at(revision);
         for (Event event : events) {
             if (!watch.request().wants(event) && full.stream()
                     .anyMatch(each -> each.withoutPrevKv().equals(event.withoutPrevKv()))) {
-                return violated(ViolationKind.WATCH_FILTER, "had not asked for " + event);
+                return violated(ViolationKind.WATCH_FILTER,
+                        "received an event that its key range or filters exclude: " + event);
             }
         }
         if (Told.match(bare(expected), bare(events))) {
-            return violated(ViolationKind.WATCH_WRONG_PREV_KV, "was told " + events
+            return violated(ViolationKind.WATCH_WRONG_PREV_KV, "received " + events
                     + " instead of " + expected);
         }
         if (bare(expected).containsAll(bare(events))) {
             List<Event> missing = new ArrayList<>(bare(expected));
             missing.removeAll(bare(events));
             if (missing.isEmpty()) {
-                return violated(ViolationKind.WATCH_ORDER, "was told " + events + " instead of "
+                return violated(ViolationKind.WATCH_ORDER, "received " + events + " instead of "
                         + expected);
             }
             return violated(toldLater(revision, place + 1)
                     ? ViolationKind.WATCH_SPLIT_REVISION
                     : ViolationKind.WATCH_GAP,
-                    "was told revision " + revision + " without " + missing);
+                    "received revision " + revision + ", but missed " + missing);
         }
         return violated(ViolationKind.WATCH_WRONG_EVENT,
-                "was told " + events + " instead of " + expected);
+                "received " + events + " instead of " + expected);
     }
 
     private @Nullable Violated checkProgress(WatchResponse.Progress progress) {
         long gap = firstWanted(nextRevision, progress.revision());
         if (gap != 0) {
-            return violated(ViolationKind.WATCH_PROGRESS, "was told of progress to "
-                    + progress.revision() + " without " + wanted(gap) + " of revision " + gap);
+            return violated(ViolationKind.WATCH_PROGRESS,
+                    "received a progress notification for revision "
+                            + progress.revision() + ", but missed " + wanted(gap) + " of revision "
+                            + gap);
         }
         progressRevision = Math.max(progressRevision, progress.revision());
         if (nextRevision != 0) {
@@ -196,8 +202,10 @@ public final class WatchChecker {
         return isDue
                 ? null
                 : violated(ViolationKind.WATCH_COMPACTED,
-                        "was canceled because of a compaction to " + compacted.compactRevision()
-                                + ", but waited for revision " + nextRevision);
+                        "was canceled because of a compaction to revision "
+                                + compacted.compactRevision()
+                                + ", but no such recorded compaction can have removed its next revision, "
+                                + nextRevision);
     }
 
     /** Returns the first revision of an interval that has an event for the watcher, or 0. */

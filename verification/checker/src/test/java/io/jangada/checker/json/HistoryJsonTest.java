@@ -51,7 +51,7 @@ class HistoryJsonTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', value = {
-        "{\"client\":1,\"call\":1,\"request\":{\"type\":\"put\"} | not exactly one valid JSON "
+        "{\"client\":1,\"call\":1,\"request\":{\"type\":\"put\"} | must contain exactly one valid JSON "
                 + "value",
         "{\"client\":1,\"call\":1,\"request\":{\"type\":\"putt\"}} | unknown type of request: putt",
         "{\"client\":1,\"call\":1.5,\"request\":{\"type\":\"put\"}} | call is not a 64-bit integer",
@@ -60,9 +60,10 @@ class HistoryJsonTest {
         "{\"client\":1,\"request\":{\"type\":\"put\"}} | call is missing",
         "{\"client\":1,\"call\":1,\"request\":{\"type\":\"put\"},\"response\":{\"type\":\"put\"}} | return is missing",
         "{\"client\":1,\"call\":2,\"return\":1,\"request\":{\"type\":\"put\"},\"response\":{\"type\":\"put\"}} | before its call",
-        "{\"client\":1,\"call\":1,\"return\":1,\"request\":{\"type\":\"put\"},\"response\":{\"type\":\"compact\"}} | answers no Put",
-        "{\"watch\":1,\"at\":1,\"type\":\"progress\",\"revision\":3} | has not begun",
-        "{} {} | not exactly one valid JSON value",
+        "{\"client\":1,\"call\":1,\"return\":1,\"request\":{\"type\":\"put\"},\"response\":{\"type\":\"compact\"}}"
+                + " | does not match a request of type Put",
+        "{\"watch\":1,\"at\":1,\"type\":\"progress\",\"revision\":3} | no earlier line contains its request",
+        "{} {} | must contain exactly one valid JSON value",
         "[] | the line is not an object"})
     void reportsTheLineWithAnError(String line, String why) {
         assertThatThrownBy(() -> HistoryReader.read(new StringReader(HEAD + "\n" + line + "\n")))
@@ -76,7 +77,7 @@ class HistoryJsonTest {
         String padded = HEAD + "{\"client\":" + " ".repeat(200_000) + "1}\n";
         assertThatThrownBy(() -> HistoryReader.read(new StringReader(padded), 100_000))
                 .isInstanceOf(HistoryFormatException.class)
-                .hasMessage("line 2: longer than 100000 chars");
+                .hasMessage("line 2: the line is longer than 100000 characters");
     }
 
     @Test

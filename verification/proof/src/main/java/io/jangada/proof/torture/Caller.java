@@ -80,7 +80,8 @@ final class Caller {
                     yield EtcdWords.response(told, told.getHeader().getRevision());
                 }
                 case Request.LeaseKeepAlive alive ->
-                    throw new IllegalArgumentException("no client sends this request: " + alive);
+                    throw new IllegalArgumentException(
+                            "the torture client does not support this request: " + alive);
             };
         } catch (StatusRuntimeException failed) {
             return failure.apply(failed);

@@ -34,7 +34,8 @@ final class Cluster implements AutoCloseable {
         Files.createDirectories(plan.folder());
         try (Stream<Path> inside = Files.list(plan.folder())) {
             if (inside.findAny().isPresent()) {
-                throw new IOException(plan.folder() + " is not empty");
+                throw new IOException(
+                        plan.folder() + " is not empty: choose a new or empty directory for --dir");
             }
         }
         Dialler dialler = new Dialler(plan.members(), this::process);

@@ -62,7 +62,7 @@ final class Disks implements AutoCloseable {
             mounted.clear();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while unmounting", stopped);
+            throw new IOException("interrupted while unmounting a member's tmpfs", stopped);
         }
     }
 

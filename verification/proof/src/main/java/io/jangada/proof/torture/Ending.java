@@ -47,7 +47,8 @@ final class Ending {
             revisions[key] = last.write(key, lastNanos);
             if (revisions[key] == 0) {
                 broken.add(
-                        "no member acknowledges a write " + seconds() + " s after the last fault");
+                        "no member acknowledged a test write within " + seconds()
+                                + " s of the last fault");
                 return broken;
             }
         }
@@ -70,7 +71,7 @@ final class Ending {
     private boolean awaitReady() throws IOException, InterruptedException {
         while (!cluster.isReady()) {
             if (clock.nanos() > lastNanos) {
-                broken.add("some members do not answer or know no leader " + seconds()
+                broken.add("some members were still unreachable or had no leader " + seconds()
                         + " s after the last fault");
                 return false;
             }

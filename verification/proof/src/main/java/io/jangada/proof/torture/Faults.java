@@ -145,7 +145,7 @@ final class Faults {
     private record FullDisk(Member member) implements Fault {
         @Override
         public String text() {
-            return "full disk of " + member.name();
+            return "disk full on " + member.name();
         }
 
         @Override

@@ -33,22 +33,22 @@ public record Plan(List<String> server, Path folder, int members, Duration time,
     public Plan {
         server = List.copyOf(server);
         faults = Set.copyOf(faults);
-        between("members", members, 1, 9);
-        between("clients", clients, 1, 256);
-        between("keys", keys, 1, 10_000);
-        between("rate", rate, 1, 1_000_000);
-        between("seconds of time", time.toSeconds(), 1, 604_800);
+        between("--members", members, 1, 9);
+        between("--clients", clients, 1, 256);
+        between("--keys", keys, 1, 10_000);
+        between("--rate", rate, 1, 1_000_000);
+        between("--time in seconds", time.toSeconds(), 1, 604_800);
         if (rate * time.toSeconds() > OPERATIONS_MAX) {
             throw new IllegalArgumentException(rate + " operations/s for " + time.toSeconds()
-                    + " s are more than the " + OPERATIONS_MAX
-                    + " that fit into memory: reduce --rate or --time");
+                    + " s would exceed the " + OPERATIONS_MAX
+                    + " operations that fit in memory: reduce --rate or --time");
         }
     }
 
     private static void between(String name, long value, long least, long most) {
         if (value < least || value > most) {
             throw new IllegalArgumentException(
-                    name + ": " + value + ", not from " + least + " to " + most);
+                    name + " is " + value + ", must be from " + least + " to " + most);
         }
     }
 }

@@ -84,7 +84,7 @@ public final class Torture {
             cluster.close();
             disks.close();
         } catch (IOException failed) {
-            out.accept("cannot clean up: " + failed.getMessage());
+            out.accept("cannot clean up the test cluster: " + failed.getMessage());
         }
     }
 
@@ -119,7 +119,8 @@ public final class Torture {
             thread.join();
         }
         Duration load = Duration.ofNanos(clock.nanos() - begin);
-        out.accept(String.format(Locale.ROOT, "%9.3f s  the faults are over", clock.seconds()));
+        out.accept(
+                String.format(Locale.ROOT, "%9.3f s  fault injection finished", clock.seconds()));
         broken.addAll(new Ending(cluster, clock).run(last, plan.keys(), watchers));
         out.accept(String.format(Locale.ROOT, "%9.3f s  checking", clock.seconds()));
         History history = history(clients.stream().map(Client::record).toList(), watchers);
@@ -137,7 +138,7 @@ public final class Torture {
             try {
                 client.run();
             } catch (RuntimeException | Error unexpected) {
-                broken.add("a client ended with " + unexpected);
+                broken.add("a client failed with " + unexpected);
                 throw unexpected;
             }
         });
@@ -148,13 +149,13 @@ public final class Torture {
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
         kinds.addAll(plan.faults());
         if (kinds.contains(FaultKind.CLOCK) && !isInstalled("faketime")) {
-            out.accept("skipped: clock, as the program faketime is not installed");
+            out.accept("skipping the clock fault, because faketime is not installed");
             kinds.remove(FaultKind.CLOCK);
         }
         if (kinds.contains(FaultKind.DISK) && !disks
                 .mount(cluster.members().stream().map(Member::dataFolder).toList())) {
             out.accept(
-                    "skipped: disk, as this machine does not permit to mount a file system in memory");
+                    "skipping the disk fault, because this process cannot mount a tmpfs");
             kinds.remove(FaultKind.DISK);
         }
         return kinds;
@@ -176,14 +177,14 @@ public final class Torture {
             for (Member member : cluster.members()) {
                 if (!member.isAlive() || clock.nanos() > START_NANOS_MAX) {
                     throw new NotStartedException(member.name() + (member.isAlive()
-                            ? " does not serve"
-                            : " has exited") + " before the first fault; its log ends with\n"
+                            ? " did not become ready"
+                            : " exited") + " before the first fault; its log ends with\n"
                             + member.lastLogged());
                 }
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
-        out.accept(String.format(Locale.ROOT, "%9.3f s  %d members serve; data and logs in %s",
+        out.accept(String.format(Locale.ROOT, "%9.3f s  %d members are ready; data and logs in %s",
                 clock.seconds(), plan.members(), plan.folder()));
     }
 

@@ -16,14 +16,14 @@ class PlanTest {
         assertThat(plan(3, 1_000, 2_000).rate()).isEqualTo(1_000);
         assertThatThrownBy(() -> plan(3, 1_000, 2_001))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("more than the 2000000");
+                .hasMessageContaining("would exceed the 2000000");
     }
 
     @Test
     void refusesNumbersOutOfRange() {
-        assertThatThrownBy(() -> plan(0, 1, 1)).hasMessageContaining("members: 0");
-        assertThatThrownBy(() -> plan(10, 1, 1)).hasMessageContaining("members: 10");
-        assertThatThrownBy(() -> plan(3, 0, 1)).hasMessageContaining("rate: 0");
+        assertThatThrownBy(() -> plan(0, 1, 1)).hasMessageContaining("--members is 0");
+        assertThatThrownBy(() -> plan(10, 1, 1)).hasMessageContaining("--members is 10");
+        assertThatThrownBy(() -> plan(3, 0, 1)).hasMessageContaining("--rate is 0");
     }
 
     @Test

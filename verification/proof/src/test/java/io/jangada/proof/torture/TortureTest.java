@@ -18,6 +18,6 @@ class TortureTest {
             throw new IllegalArgumentException("no answer to that");
         }, broken).join();
         assertThat(broken).containsExactly(
-                "a client ended with java.lang.IllegalArgumentException: no answer to that");
+                "a client failed with java.lang.IllegalArgumentException: no answer to that");
     }
 }
