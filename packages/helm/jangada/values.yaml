@@ -9,19 +9,19 @@ image:
   tag: ""
   pullSecrets: []
 
-# Each member has a volume of its own. Three times the quota of 2 GiB, and room for the log.
+# Each member has its own volume. The default size is three times the 2 GiB quota, plus space for the log.
 storage:
   size: 8Gi
   # The cluster's default class if empty.
   className: ""
 
-# The number of the pods' user and group. If it is null, OpenShift chooses them, and elsewhere they are 65532. Do not change it after the
+# The user and group ID of the pods. If it is null, OpenShift chooses them, and elsewhere they are 65532. Do not change it after the
 # installation.
 runAsUser: null
 
-# More options for the member's JVM. They win over those that the member chooses.
+# More options for the member's JVM. They override those that the member chooses.
 javaOptions: ""
-# The member sizes its heap and its caches by the limit of the memory, and its threads by that of the processors.
+# The member sizes its heap and its caches from the memory limit, and its threads from the CPU limit.
 resources:
   requests:
     cpu: 500m
@@ -30,11 +30,11 @@ resources:
     memory: 1536Mi
 
 # Secrets with tls.crt, tls.key and ca.crt; no TLS if empty. Both ends need certificates.
-# The names *.RELEASE-members.NAMESPACE.svc.cluster.local must be in both, and RELEASE.NAMESPACE.svc.cluster.local in the one for clients.
-# The chart's jobs show the one for clients as their own certificate.
+# The names *.RELEASE-members.NAMESPACE.svc.cluster.local must be in both certificates, and RELEASE.NAMESPACE.svc.cluster.local in that of clientSecret.
+# The chart's jobs present the certificate in clientSecret as their client certificate.
 tls:
   clientSecret: ""
-  # It cannot change between empty and set after the installation.
+  # You cannot turn peer TLS on or off after the installation.
   peerSecret: ""
 
 auth:
@@ -47,7 +47,7 @@ backup:
   schedule: ""
   # A PersistentVolumeClaim of yours for the files. It outlives the release.
   claimName: ""
-  # How many files of this release stay.
+  # How many backup files of this release to keep.
   keep: 24
 
 # Runs "jangada backup run", if you set either claimName or s3Url.
@@ -85,7 +85,7 @@ s3:
   # A secret with ca.crt, if a private CA has signed the store's certificate.
   caSecret: ""
 
-# Only "helm install" reads these. Without fromMember, claimName or s3Url, the release continues with its old volumes, or begins without keys.
+# Only "helm install" reads these. Without fromMember, claimName or s3Url, the release continues with its old volumes, or starts empty.
 restore:
   # After the loss of a majority: the ordinal of the pod whose volume has survived, such as 2 for jangada-2.
   fromMember: null
@@ -93,7 +93,7 @@ restore:
   claimName: ""
   # Or the s3://BUCKET/PREFIX of a continuous backup.
   s3Url: ""
-  # The moment of a continuous backup: a revision, a time such as "2026-03-01T13:05:30Z", or latest. If empty, the chart restores a file.
+  # The point to restore from a continuous backup: a revision, a time such as "2026-03-01T13:05:30Z", or latest. If empty, the chart restores a file.
   at: ""
   # The continuous backup's directory in the claim. The release's name if empty.
   directory: ""
@@ -102,7 +102,7 @@ restore:
   # More flags for "jangada snapshot restore" or "jangada backup restore", such as --bump-revision=1000000 and --mark-compacted.
   flags: []
 
-# For the jobs that roll out and back up. A restore gets the resources of a member.
+# Resources of the rollout and backup jobs. A restore gets the resources of a member.
 jobResources:
   requests:
     cpu: 100m

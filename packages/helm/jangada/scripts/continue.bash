@@ -7,7 +7,7 @@ refuse() {
   exit 1
 }
 
-[ -e "$1/member" ] || [ -e "$1/next/member" ] || refuse "$1 holds no member"
+[ -e "$1/member" ] || [ -e "$1/next/member" ] || refuse "$1 holds no member data"
 cd "$1"
 
 # If only "next" exists, an earlier run was interrupted between the two renames.

@@ -5,14 +5,14 @@ With --reuse-values, Helm takes the defaults of the installed chart. So all temp
 lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResources and runAsUser.
 */}}
 {{- if or (gt (len .Release.Name) 52) (contains "." .Release.Name) }}
-{{- fail (printf "the release is called %q, but Kubernetes allows its StatefulSet at most 52 characters, and no dot" .Release.Name) }}
+{{- fail (printf "the release is called %q, but Kubernetes allows its StatefulSet at most 52 characters, and no dot: choose a different release name" .Release.Name) }}
 {{- end }}
 {{- /* --set keeps a whole number as it is. In a file, 1.0 and 010 have already become 1 and 8. */}}
 {{- if kindIs "float64" .Values.image.tag }}
 {{- fail (printf "image.tag was read as the number %v: quote it, or use --set-string" .Values.image.tag) }}
 {{- end }}
 {{- if ne (values .Values.ports | toStrings | uniq | len) 3 }}
-{{- fail (printf "the three ports must differ: %s" (toJson .Values.ports)) }}
+{{- fail (printf "ports.client, ports.peer and ports.metrics must differ: %s" (toJson .Values.ports)) }}
 {{- end }}
 {{- if and (.Values.backup).schedule (not .Values.backup.claimName) }}
 {{- fail "backup.schedule needs backup.claimName" }}
@@ -56,7 +56,7 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- fail (printf "flags has %q, which would make each pod a cluster of its own: to continue from one volume, install with restore.fromMember" $flag) }}
 {{- end }}
 {{- if and $survivor $.Release.IsInstall (regexMatch "^--?(data|wal)-dir($|=)" $flag) }}
-{{- fail (printf "flags has %q, but restore.fromMember finds the data only in the chart's directory" $flag) }}
+{{- fail (printf "flags has %q, but restore.fromMember finds the data only in the chart's default data directory" $flag) }}
 {{- end }}
 {{- /* A release that already runs with such a flag keeps it. */}}
 {{- if and (regexMatch "^--?(name|config-file|initial-cluster|initial-cluster-state|initial-advertise-peer-urls|discovery[a-z-]*)($|=)" $flag) (not (has $flag ($container.args | default list))) }}
@@ -67,20 +67,20 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- with $installed }}
 {{- $url := include "jangada.peerUrl" (list $ 0) | replace (printf "//%s-0." $.Release.Name) "//$(POD_NAME)." }}
 {{- if not (has (printf "--initial-advertise-peer-urls=%s" $url) $container.args) }}
-{{- fail "ports.peer, clusterDomain and TLS between members cannot change: restore a backup into a new release" }}
+{{- fail "ports.peer, clusterDomain and TLS between members cannot change after the installation: to change them, restore a backup into a new release" }}
 {{- end }}
 {{- $config := lookup "v1" "ConfigMap" $.Release.Namespace (printf "%s-members" $.Release.Name) }}
 {{- /* The pods of earlier charts and images found a cluster without proof. */}}
 {{- $isEarlier := or (not .spec.template.spec.serviceAccountName) (regexMatch ":0[.][1-5][.]0" $container.image) }}
 {{- if and $isEarlier .spec.replicas (ne (int .spec.replicas) (int $.Values.members)) (not ($config.data).ETCD_INITIAL_CLUSTER_STATE) }}
-{{- fail (printf "members cannot change from %v to %v before a rollout job has seen the cluster: first upgrade with members=%v" .spec.replicas $.Values.members .spec.replicas) }}
+{{- fail (printf "members cannot change from %v to %v before a rollout job has confirmed that the cluster exists: first upgrade with members=%v, then change members in a second upgrade" .spec.replicas $.Values.members .spec.replicas) }}
 {{- end }}
 {{- end }}
 
 {{- if and .Release.IsInstall (include "jangada.isRestored" .) }}
 {{- if $survivor }}
 {{- if ge (int $survivor) (int .Values.members) }}
-{{- fail (printf "restore.fromMember is %s, but must be below members, %v: lower members after the installation" $survivor .Values.members) }}
+{{- fail (printf "restore.fromMember is %s, but must be below members, which is %v: install with more members, and lower the number afterwards" $survivor .Values.members) }}
 {{- end }}
 {{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-%s" .Release.Name $survivor) }}
 {{- if not $claim }}
@@ -102,7 +102,7 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- if $survivor }}
 {{- fail (printf "restore.fromMember continues from one volume, but the claim %s exists too. If a majority of the volumes is intact, install without restore.fromMember. Otherwise delete that claim" .metadata.name) }}
 {{- end }}
-{{- fail (printf "a restore needs new volumes, but the claim %s exists: delete it, or give the release another name" .metadata.name) }}
+{{- fail (printf "a restore needs new volumes, but the claim %s exists: delete it, or give the release a different name" .metadata.name) }}
 {{- end }}
 {{- end }}
 {{- end }}

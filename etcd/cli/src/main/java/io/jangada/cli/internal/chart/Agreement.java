@@ -26,8 +26,9 @@ record Agreement(List<MemberView> views) {
     Optional<String> splitBrain() {
         return difference("clusters", view -> view.cluster() + " (" + view.origin() + ")")
                 .map(sides -> sides
-                        + ". Choose one cluster, uninstall, delete the claims of all other pods, and install again."
-                        + " You lose the other clusters' writes, so save them first");
+                        + ". This is a split brain. First save the data of each cluster, because you will lose the"
+                        + " writes of all but one. Then choose one cluster, uninstall, delete the claims of all"
+                        + " other pods, and install again");
     }
 
     /** Describes the difference, unless all name one leader and the same members. */

@@ -53,7 +53,9 @@ final class ApiServer {
             context.init(null, trust.getTrustManagers(), null);
             return context.getSocketFactory();
         } catch (IOException | GeneralSecurityException failed) {
-            throw new IOException("cannot read the API server's authority: " + failed.getMessage(),
+            throw new IOException(
+                    "cannot read the CA certificate of the Kubernetes API server: "
+                            + failed.getMessage(),
                     failed);
         }
     }
@@ -101,8 +103,8 @@ final class ApiServer {
     private static Fields answer(HttpURLConnection call) throws IOException {
         int status = call.getResponseCode();
         boolean isRefused = status / 100 != 2;
-        String answered = "Kubernetes answers " + call.getRequestMethod() + " "
-                + call.getURL().getPath() + " with " + status;
+        String answered = "the Kubernetes API server responded to " + call.getRequestMethod() + " "
+                + call.getURL().getPath() + " with status " + status;
         try (InputStream in = isRefused
                 ? requireNonNullElse(call.getErrorStream(), InputStream.nullInputStream())
                 : call.getInputStream()) {
@@ -113,7 +115,7 @@ final class ApiServer {
             }
             return body;
         } catch (JsonParseException malformed) {
-            throw new IOException(answered + ", and not in JSON", malformed);
+            throw new IOException(answered + ", but the body is not JSON", malformed);
         }
     }
 }

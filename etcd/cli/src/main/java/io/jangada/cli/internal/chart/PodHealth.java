@@ -46,7 +46,7 @@ final class PodHealth {
         return isRunning(pod) && pod.has("status", "podIP")
                 ? PodReport.ask(pod.text("metadata", "name"), pod.text("status", "podIP"),
                         metricsPort(pod))
-                : new PodReport.Silent("its container does not run");
+                : new PodReport.Silent("its container is not running");
     }
 
     private static boolean isRunning(Fields pod) {
@@ -74,7 +74,8 @@ final class PodHealth {
             return true;
         } catch (IOException failed) {
             StandardError
-                    .say("the pod looks ready, but " + readyz + " fails: " + failed.getMessage());
+                    .say("Kubernetes reports the pod as ready, but " + readyz + " failed: "
+                            + failed.getMessage());
             return false;
         }
     }

@@ -56,11 +56,11 @@ sealed interface PodReport {
         } catch (FileNotFoundException ignored) {
             return new EarlierRelease();
         } catch (UnknownHostException ignored) {
-            return new Silent("DNS does not know " + host);
+            return new Silent("cannot resolve the host name " + host);
         } catch (IOException failed) {
             return new Silent(address + ": " + failed.getMessage());
         } catch (JsonParseException ignored) {
-            return new Silent(address + " does not answer in JSON");
+            return new Silent(address + " sent a response that is not JSON");
         }
     }
 
@@ -69,10 +69,10 @@ sealed interface PodReport {
         boolean isMember = hasValues(body, "name", "cluster", "origin", "leader", "lastTerm")
                 && body.at("members").json().isJsonArray();
         if (!isMember && !hasValues(body, "name", "proposal", "waiting")) {
-            return new Silent("its answer has an unknown format");
+            return new Silent("the pod's response has an unknown format");
         }
         if (!body.text("name").equals(name)) {
-            return new Silent("another pod answers at its address");
+            return new Silent("a different pod responds at its address");
         }
         return isMember
                 ? new Member(new Gson().fromJson(body.json(), MemberView.class))

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back a member with an empty volume until it may found or join a cluster (ADR 41). The process stays alive meanwhile, since the kubelet
- * delays each restart by up to five minutes. For the starting thread.
+ * Holds back a member with an empty volume until it may bootstrap or join a cluster: see {@link FoundingRules}. The process
+ * stays alive meanwhile, since the kubelet delays each restart by up to five minutes. For the starting thread.
  */
 public final class PodStart {
     /** The chart sets this variable to the directory with the pod's service account files. */
@@ -77,12 +77,14 @@ public final class PodStart {
                     : founding(metrics.getPort(), port));
         } catch (IOException failed) {
             throw new StartException(
-                    "cannot use " + metrics + " or " + volume.root() + ": "
+                    "cannot listen on " + metrics + " or write to the volume " + volume.root()
+                            + ": "
                             + FileErrors.message(failed),
                     failed);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new StartException("interrupted", stopped);
+            throw new StartException("interrupted while waiting to bootstrap or join a cluster",
+                    stopped);
         }
     }
 
@@ -91,7 +93,8 @@ public final class PodStart {
         try {
             volume.endFounding();
         } catch (IOException failed) {
-            LOGGER.warn("cannot record that the founding is complete: {}",
+            LOGGER.warn(
+                    "the cluster is bootstrapped, but the marker file 'founding' cannot be deleted; check the volume: {}",
                     FileErrors.message(failed));
         }
     }
@@ -133,7 +136,8 @@ public final class PodStart {
                         PodReport.ask(flags.name(other), flags.host(other), metricsPort)));
         return switch (rules.decide()) {
             case FoundingRules.Found(var claims) -> {
-                LOGGER.info("no volume of this release holds data, founding cluster={} members={}",
+                LOGGER.info(
+                        "no volume of this release holds data, so this pod is bootstrapping cluster={} members={}",
                         rules.proposal(), claims.size());
                 if (claims.size() > 1) {
                     // The pod is silent while its member starts. The others should hear the proposal first.
@@ -146,7 +150,8 @@ public final class PodStart {
             case FoundingRules.Wait(String reason) -> {
                 port.explain(unused
                         .map(directory -> directory
-                                + " holds a member's data, but is not the --data-dir")
+                                + " holds a member's data, but is not the --data-dir: set --data-dir to that"
+                                + " directory to use the data")
                         .orElse(reason));
                 yield Optional.empty();
             }
@@ -156,15 +161,17 @@ public final class PodStart {
     private static Optional<ServerConfig> join(ServerConfig config, WaitingPort port) {
         if (config.initialCluster().size() == 1) {
             port.explain(
-                    "the only member has lost its data: uninstall, and restore a backup or install again");
+                    "the only member has lost its data: uninstall the release, then restore a backup or install an"
+                            + " empty cluster");
             return Optional.empty();
         }
         try {
             new StartRehearsal(config).checkJoining();
             return Optional.of(config);
         } catch (StartException refused) {
-            port.explain("the release has a cluster, and no running member lists this pod yet ("
-                    + refused.getMessage() + ")");
+            port.explain(
+                    "the pod must join the existing cluster, but no running member lists this pod yet ("
+                            + refused.getMessage() + ")");
             return Optional.empty();
         }
     }

@@ -68,7 +68,8 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
         }
         Fields set = api.get(setPath());
         if (set.number("status", "observedGeneration") < set.number("metadata", "generation")) {
-            throw new IOException("the controller has not seen the new StatefulSet yet");
+            throw new IOException(
+                    "the Kubernetes controller has not processed the updated StatefulSet yet");
         }
         boolean isFounded = api.get(configPath()).has("data", STATE);
         boolean isShrinking = pods("jangada-shrink")

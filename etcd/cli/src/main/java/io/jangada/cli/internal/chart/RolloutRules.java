@@ -25,20 +25,21 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
             return new Step.Done();
         }
         if (release.readyCount() == 0) {
-            return new Step.Wait("no pod is ready, and members can leave only a running cluster");
+            return new Step.Wait(
+                    "no pod is ready, and members can be removed only from a running cluster");
         }
         // The new, smaller disruption budget would count a removed member that still looks ready.
         return awaitOneCluster().or(() -> removeSurplus(members.get())).orElseGet(
                 () -> release.pods().stream()
                         .anyMatch(pod -> pod.ordinal() >= wanted && pod.isReady())
-                                ? new Step.Wait("a removed member still runs")
+                                ? new Step.Wait("a removed member has not stopped yet")
                                 : new Step.Done());
     }
 
     /** The next step after Helm has changed the StatefulSet. */
     Step rollOut() {
         if (release.isShrinking()) {
-            return new Step.Wait("another job removes members");
+            return new Step.Wait("another job is removing members");
         }
         if (release.replicas() != wanted) {
             return new Step.Wait(
@@ -143,8 +144,8 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
 
     private String explain(int ordinal) {
         if (isLosingVolume(ordinal)) {
-            return ": its claim is being deleted. If a majority keeps their volumes, delete the pod too."
-                    + " Otherwise save a snapshot first: the data goes with the pod";
+            return ": its claim is being deleted. If a majority of the members keep their volumes, delete the pod"
+                    + " too. Otherwise save a snapshot first, because deleting the pod deletes its data";
         }
         PodReport report = release.pod(ordinal).map(Release.Pod::report)
                 .orElse(new PodReport.Silent("it does not exist"));
@@ -153,7 +154,7 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
             case PodReport.Empty empty -> ": its data directory is empty, and " + empty.waiting();
             case PodReport.Member(var view) when view.leader().isEmpty() -> ": it knows no leader"
                     + (view.members().size() > wanted
-                            ? ", and its cluster has %1$s members. If that lasts, upgrade with at least %1$s members"
+                            ? ", and its cluster has %1$s members. If this persists, upgrade with at least %1$s members"
                                     .formatted(view.members().size())
                             : "");
             case PodReport.Member ignored -> "";

@@ -20,9 +20,9 @@ class ChartSimulationTest {
             "> delete claim 0",
             "before the first election", "has no pod, and may hold data",
             "may hold data, and does not answer",
-            "has not agreed", "a cluster with other volumes", "no running member lists this pod",
+            "has not agreed", "a different set of volumes", "no running member lists this pod",
             "its cluster has 3 members",
-            "different leaders", "another job removes members", "EvictPod", "DeletePod",
+            "different leaders", "another job is removing members", "EvictPod", "DeletePod",
             "AddMember", "RemoveMember",
             "DeleteClaim", "remedy: the former number", "remedy: delete the claims");
 

@@ -43,7 +43,7 @@ class FoundingRulesTest {
             silent:               | pod 2 may hold data, and does not answer (timed out)
             empty:                | pod 2 has not agreed
             empty:abc empty:abcde | pod 2 has not agreed
-            founder:xbc           | pod 2 belongs to a cluster with other volumes
+            founder:xbc           | pod 2 belongs to a cluster that was bootstrapped with a different set of volumes
             entries:abc           | Join
             entries:xbc           | Join
             entries:abc silent:   | does not answer
