@@ -77,7 +77,8 @@ public final class Comparisons implements GroupPart {
             ask(call, group.nanos() + call.within().toNanos(), attempts);
         } else {
             call.result().completeExceptionally(
-                    new IllegalStateException("no comparison: the member has no state yet"));
+                    new IllegalStateException("cannot compare the members of group " + group.id()
+                            + ": this member has no state yet; retry once it has joined the group"));
         }
     }
 
@@ -155,7 +156,7 @@ public final class Comparisons implements GroupPart {
         if (before == null || !before.differing().equals(found.differing())) {
             LOGGER.log(group.level(Level.ERROR, "members differ in their states"),
                     "members differ in their states: the state machine is not deterministic,"
-                            + " or writes equal states in different ways (see StateMachine.isComparable) group="
+                            + " or it serializes equal states to different bytes (see StateMachine.isComparable) group="
                             + group.id() + " index=" + found.index() + " members="
                             + hex(found.differing()));
         }

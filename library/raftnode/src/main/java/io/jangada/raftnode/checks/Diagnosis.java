@@ -61,13 +61,16 @@ public final class Diagnosis implements GroupPart {
         group.applyChecked(check, caller != null && isRestoring);
         boolean hangs = group.status().hangs();
         if (hangs && !before.hangs() && caller != null) {
-            Throwable where = new Throwable("the stack of the thread " + caller.getName());
+            Throwable where = new Throwable(
+                    "stack trace of the hung state machine call, on thread " + caller.getName());
             where.setStackTrace(caller.getStackTrace());
             LOGGER.log(group.level(Level.WARNING, "the state machine hangs"),
-                    "the state machine hangs: a call has not returned for 10 s" + fields(), where);
+                    "the state machine hangs: a call has not returned for 10 s; the stack trace shows where"
+                            + " it is blocked" + fields(),
+                    where);
         } else if (!hangs && before.hangs()) {
-            LOGGER.log(group.level(Level.INFO, "the state machine goes on"),
-                    "the state machine goes on" + fields());
+            LOGGER.log(group.level(Level.INFO, "the state machine no longer hangs"),
+                    "the state machine no longer hangs" + fields());
         }
     }
 
@@ -126,7 +129,7 @@ public final class Diagnosis implements GroupPart {
                     .map(cause -> new Problem(GroupProblem.FAILED,
                             "the group has failed" + failedEntries + ": " + cause))
                     .orElse(new Problem(GroupProblem.STOPPED,
-                            "the program has stopped the group")));
+                            "the application stopped the group on this host")));
         }
         List<GroupProblem> problems = new ArrayList<>();
         recovery.fence().explainWait(raft.last()).ifPresentOrElse(
@@ -135,9 +138,9 @@ public final class Diagnosis implements GroupPart {
         if (recovery.votingRight().isUnderRepair(status.membership())) {
             problems.add(new Problem(GroupProblem.LOST_DATA,
                     status.leader() != 0 || Generations.isPastStart(raft.last())
-                            ? "the member has lost data, and waits for a leader to repair it"
-                            : "the host has lost data, perhaps of this group, and the member waits for"
-                                    + " a leader to repair it. "
+                            ? "the member has lost data, and does not vote until a leader has repaired it"
+                            : "the host has lost data that may have included this group, so the member does not"
+                                    + " vote until a leader has repaired it. "
                                     + LossScope.adviceIfNew(group.id())));
         }
         recovery.votingRight().dispute()
@@ -145,29 +148,32 @@ public final class Diagnosis implements GroupPart {
         if (status.isOwnDiskFull() || status.refusal().isPresent()) {
             problems.add(new Problem(GroupProblem.DISK_FULL,
                     status.isOwnDiskFull()
-                            ? "the member's disk is full"
-                            : "the disks of too many other members are full"));
+                            ? "the member's disk is full: free some space"
+                            : "the disks of too many other members are full: free some space on them"));
         }
         addStalls(raft, problems);
         status.difference()
                 .ifPresent(found -> problems.add(new Problem(GroupProblem.MEMBERS_DIFFER,
-                        "the states of the members " + Comparisons.hex(found.differing())
-                                + " differ at index " + found.index())));
+                        "the states of members " + Comparisons.hex(found.differing())
+                                + " differ at index " + found.index()
+                                + ": check that the state machine is deterministic")));
         return List.copyOf(problems);
     }
 
     private void addMembership(GroupStatus status, List<GroupProblem> problems) {
         List<Long> missing = last.missingVoters();
         if (status.isRemoved()) {
-            problems.add(new Problem(GroupProblem.REMOVED, "the group has removed the member"));
+            problems.add(
+                    new Problem(GroupProblem.REMOVED, "the member was removed from the group"));
         } else if (!status.membership().isKnown()) {
             problems.add(new Problem(GroupProblem.NO_STATE,
-                    "the member waits until the group adds it, and sends it a snapshot"));
+                    "the member is waiting for the leader to add it to the group and send it a snapshot"));
         } else if (status.leader() == 0) {
             problems.add(new Problem(GroupProblem.NO_LEADER,
                     recovery.firstEntries().explainOtherList().orElse(
                             status.isMajority(voter -> !missing.contains(voter))
-                                    ? "the member knows no leader, although it reaches a majority of the hosts"
+                                    ? "the member knows no leader, although it can reach a majority of the voters;"
+                                            + " an election may be in progress"
                                     : "no majority: the voters " + Comparisons.hex(missing)
                                             + " are unreachable, stopped, or unable to vote")));
         } else {
@@ -179,15 +185,17 @@ public final class Diagnosis implements GroupPart {
     private void addStalls(RaftStatus raft, List<GroupProblem> problems) {
         Stalls stalls = peers.stalls(group.memberId());
         if (stalls.disk()) {
-            problems.add(new Problem(GroupProblem.DISK_HANGS, "the log waits for the disk"));
+            problems.add(new Problem(GroupProblem.DISK_HANGS,
+                    "a write or fsync of the log has stalled: check the disk"));
         }
         if (group.status().hangs()) {
             problems.add(new Problem(GroupProblem.APPLY_HANGS,
-                    "a call of the state machine does not return, after index " + raft.applied()
-                            + "; the host has logged its stack"));
+                    "a call to the state machine hangs after applied index " + raft.applied()
+                            + "; see the stack trace in the host's log"));
         } else if (group.status().apply().lacksThread() && raft.applied() < raft.commit()) {
             problems.add(new Problem(GroupProblem.APPLY_BLOCKED,
-                    "long calls of state machines hold all apply threads of the host"));
+                    "the group is waiting to apply entries, because slow state machine calls occupy all apply"
+                            + " threads of the host"));
         }
     }
 }

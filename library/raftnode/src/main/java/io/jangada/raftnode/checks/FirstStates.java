@@ -88,7 +88,7 @@ public final class FirstStates implements GroupPart {
             cleared.add(peer);
             differing.remove(peer);
         } else if (differing.add(peer)) {
-            LOGGER.log(group.level(Level.ERROR, "first states differ"),
+            LOGGER.log(group.level(Level.ERROR, "initial states differ"),
                     explain() + " group=" + group.id());
         }
     }
@@ -112,8 +112,10 @@ public final class FirstStates implements GroupPart {
 
     private String explain() {
         return "member " + Long.toHexString(group.memberId())
-                + " has got another first state than the members " + Comparisons.hex(differing)
-                + ". Make a member with the right data the leader. Then, on one differing member at a time: remove it, discard the group"
-                + " there, start it with GroupStart.JOIN and an empty state, and add it again";
+                + " was created with a different initial state than members "
+                + Comparisons.hex(differing)
+                + ". Transfer leadership to a member with the correct data. Then rebuild the members with the"
+                + " wrong data, one at a time: remove the member, discard the group on its host, start the group"
+                + " with GroupStart.JOIN and an empty state, and add the member again";
     }
 }

@@ -83,7 +83,10 @@ public final class OwnChecksum {
             return OptionalLong.of(StateChecksums.of(state));
         } catch (IOException | RuntimeException | StackOverflowError | LinkageError
                 | AssertionError failed) {
-            LOGGER.log(Level.DEBUG, "no checksum of the state", failed); // The next snapshot fails too, and reports it.
+            LOGGER.log(Level.DEBUG,
+                    "cannot compute the checksum of the state, so this member is left out of"
+                            + " the comparison",
+                    failed); // The next snapshot fails too, and reports it.
             return OptionalLong.empty();
         }
     }

@@ -116,7 +116,8 @@ public final class ValidGenerations {
                 hasWarned = false;
             } catch (IOException failed) {
                 LOGGER.log(hasWarned ? Level.DEBUG : Level.WARNING,
-                        "the record of recoveries is not written yet", failed);
+                        "cannot write the file that records disaster recoveries; retrying every second",
+                        failed);
                 hasWarned = true;
                 if (isSaveQueued.compareAndSet(false, true)) {
                     timer.schedule(() -> fileWork.execute(this::save), RETRY_NANOS);

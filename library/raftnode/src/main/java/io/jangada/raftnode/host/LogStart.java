@@ -16,18 +16,71 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
 /**
- * Decides whether a start without a log founds the group or joins it (docs/spec/Founding.tla).
+ * Decides whether a member that starts without a log bootstraps ("founds") a new group, or joins an existing one.
+ *
+ * <h2>The problem</h2>
+ * To bootstrap, each initial member ("founder") writes the configured member list as the start of its log, and a majority of
+ * that list elects the first leader. A member that joins writes no list: it waits until a leader adds it and sends it a
+ * snapshot. A group must be bootstrapped only once. Otherwise two groups with the same number and the same terms would both
+ * acknowledge writes. The application asks for {@code GroupStart.NEW} or {@code JOIN}, but its word is not enough:
+ * <ol>
+ * <li>A, B and C run group 7. The application starts D with {@code JOIN}, and a member list that names only D.
+ * <li>D crashes before the snapshot arrives, so it still has no log.
+ * <li>The application restarts all its groups with {@code NEW}, which is harmless for a member that has a log.
+ * <li>If D obeyed, it would be a majority of its own list, elect itself, and serve a second, empty group 7.
+ * </ol>
+ *
+ * <p><b>The rule:</b> {@code JOIN} never bootstraps. {@code NEW} bootstraps only if neither the member's disk nor the peers that
+ * respond show that the group already exists. A member that has a log continues with it, whatever the application asks for.
+ *
+ * <h2>First check: the member's own disk</h2>
+ * A start with {@code JOIN} is recorded before it returns, as a term without a log. That record makes D continue to join in step
+ * 4. When the application gives up a group's data, a {@link Tombstone} remains. {@code RaftHost.discard} gives up only this
+ * member's copy, so the member must join again. After {@code RaftHost.destroy}, the group number may be used for a new group.
+ * Groups that reuse a number are its <em>generations</em>. Each has its own range of terms, so they ignore each other.
  *
  * <pre>
- * the disk has                                  NEW                    JOIN
- * nothing, or a cancelled join                  generation 0           joins
- * a join                                        joins                  joins
- * a rolled-back creation with these founders    that generation again  joins with a loss
- * another destroyed group                       the next generation    joins with a loss
- * a discarded group, or one that was recovered  joins with a loss      joins with a loss
+ * the disk shows                                      NEW                               JOIN
+ * nothing, or a join that destroy has cancelled       bootstraps generation 0           joins
+ * an unfinished join                                  joins, and logs a warning         joins
+ * a group destroyed before this member saw an         bootstraps that generation again  joins, needs a repair
+ *   election, with the same initial members as now
+ * any other destroyed group                           bootstraps the next generation    joins, needs a repair
+ * a discarded group, or a destroyed one that a        joins, needs a repair             joins, needs a repair
+ *   disaster recovery has continued
  * </pre>
  *
- * <p>The caller holds the group's lock, and the group does not run. The methods block.
+ * A member that "needs a repair" may have voted or acknowledged entries before. So it does not vote until a leader has demoted
+ * it, sent it the data and promoted it again, as {@link io.jangada.raftnode.recovery} explains.
+ *
+ * <h2>Second check: the peers</h2>
+ * A wiped disk also shows nothing. So a member that has written its list still does not vote until a majority of that list,
+ * itself included, has responded ({@code VotingRight}). It does not wait for all initial members. The responses may show that:
+ * <ul>
+ * <li>A peer remembers an earlier start of this member. The disk was lost, and the member needs a repair ({@code LossCheck}).
+ * <li>A peer runs the group without this member. The member stops with {@code AlreadyBegunException} ({@code Recovery}).
+ * <li>A peer bootstrapped with a different list. The two do not vote for each other, because the majorities of two lists need
+ *     not overlap ({@code FirstEntries}).
+ * <li>At least half of the initial members run a different generation. The member waits, because the application may be
+ *     re-creating the group host by host. It gives up only if they are ahead of it and have committed an entry
+ *     ({@code FounderCheck}).
+ * </ul>
+ *
+ * <h2>After a lost disk</h2>
+ * A host (the process that runs the groups) that has ever lost data cannot tell a new group from one that was on the lost disk.
+ * So its member needs a repair in every group that it bootstraps later ({@link LossScope}). If the other initial members form a
+ * quorum, they elect a leader and repair it. Otherwise the group waits until the application ({@code RaftHost.declareNew}) or an
+ * operator declares that it has never run. No timeout replaces that declaration, because silence proves nothing.
+ *
+ * <h2>Limits</h2>
+ * The checks need evidence. A second group can still arise if a majority of the list starts with {@code NEW} on empty disks, and
+ * reaches no peer that remembers them. A list of one member is such a majority, so D must be started with {@code JOIN} after it
+ * loses its disk. A second group can also arise from a false declaration, or from two lists that each have their own majority.
+ * The Helm chart has nobody to choose between {@code NEW} and {@code JOIN}, and adds a stricter rule: see {@code FoundingRules}.
+ *
+ * <p>ADR 38 has the alternatives, and docs/spec/Founding.tla the model. This class handles tombstones and losses; on a blank
+ * disk, {@code GroupRecovery} then writes the list or the join record. The caller holds the group's lock, and the group does not
+ * run. The methods block.
  *
  * @param logIsLost whether the member has run before, and its log is new
  */

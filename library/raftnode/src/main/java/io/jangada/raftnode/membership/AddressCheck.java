@@ -69,7 +69,7 @@ final class AddressCheck implements MembershipStep {
         peers.answered(given.id(), address);
         return given.addresses().contains(address)
                 ? MembershipSteps.NEXT
-                : refused(view, "answers at " + address);
+                : refused(view, "responds at " + address);
     }
 
     /* The ID of a host that is in no group any more may return anywhere. */
@@ -77,13 +77,13 @@ final class AddressCheck implements MembershipStep {
         boolean contradicts = claim == Claim.PRESENT && peers.members().contains(given.id())
                 && !working.isEmpty() && Collections.disjoint(working, given.addresses());
         return contradicts
-                ? refused(view, "has last answered at " + working)
+                ? refused(view, "last responded at " + working)
                 : MembershipSteps.NEXT;
     }
 
     private Verdict refused(MembershipView view, String fact) {
         return MembershipSteps.refused(ChangeRefusal.UNKNOWN_MEMBER, view,
-                "member " + Long.toHexString(given.id()) + " " + fact + ", and does not answer at "
+                "member " + Long.toHexString(given.id()) + " " + fact + ", and does not respond at "
                         + given.addresses()
                         + ": correct the address, or first restart the member at the new one");
     }

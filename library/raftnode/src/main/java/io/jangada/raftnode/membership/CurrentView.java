@@ -36,7 +36,8 @@ final class CurrentView implements MembershipStep {
             case ReadResult.Ready ignored -> MembershipSteps.NEXT;
             case ReadResult.Refused refused ->
                 MembershipSteps.refused(ChangeRefusal.NOT_TAKEN, view,
-                        "the current members are unknown: " + refused.reason());
+                        "cannot confirm the current membership, because the linearizable read was refused: "
+                                + refused.reason());
         };
     }
 }

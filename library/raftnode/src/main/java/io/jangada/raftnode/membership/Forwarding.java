@@ -54,8 +54,9 @@ final class Forwarding implements MembershipStep {
             int bytes = message(0).encode().size();
             if (bytes > Network.NOTE_BYTES_MAX) {
                 return MembershipSteps.refused(ChangeRefusal.NOT_LEADER, view,
-                        "the call has " + bytes + " bytes, and a follower forwards at most "
-                                + Network.NOTE_BYTES_MAX + ": make it on the leader");
+                        "the membership change is " + bytes
+                                + " bytes, but a follower forwards at most "
+                                + Network.NOTE_BYTES_MAX + " bytes: make the change on the leader");
             }
             asked = send(view);
         }

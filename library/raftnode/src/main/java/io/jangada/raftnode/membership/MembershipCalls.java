@@ -154,9 +154,11 @@ public final class MembershipCalls implements GroupPart {
     public void requested(GroupEvent.ChangeMembers call) {
         dropEnded();
         if (call.isOwn() && open.stream().anyMatch(OpenCall::isOwn)) {
-            refuse(call, "another call is under way on this member");
+            refuse(call,
+                    "another membership change is in progress on this member; retry when it has finished");
         } else if (open.size() == OPEN_MAX) {
-            refuse(call, OPEN_MAX + " calls are under way on the leader");
+            refuse(call, OPEN_MAX
+                    + " membership changes are already in progress on the leader; retry later");
         } else {
             open.add(new OpenCall(new ArrayDeque<>(call.steps()), call.isOwn(), call.result()));
             advance();

@@ -178,7 +178,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
             Member stored = peers.book().member(member.id());
             String remedy = member.addresses().isEmpty() || stored.equals(member)
                     ? ""
-                    : " has the address " + stored.addresses() + ": to change it to "
+                    : ". It has the address " + stored.addresses() + ": to change it to "
                             + member.addresses() + ", update the member";
             return MembershipSteps.refused(ChangeRefusal.ALREADY_THERE, view,
                     describe(view, member.id()) + remedy);
@@ -186,7 +186,11 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
     }
 
     private static String describe(MembershipView view, long id) {
-        return "member " + Long.toHexString(id) + " in " + view.config();
+        String role = view.config().isVoter(id)
+                ? "a voter"
+                : view.isMember(id) ? "a learner" : "not";
+        return "member " + Long.toHexString(id) + " is " + role + " in the configuration "
+                + view.config();
     }
 
     /* Calls check again after the catch-up: a member that starts late tells its real address, and catches up there. */
@@ -237,7 +241,8 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
     /** Demotes the member if it votes, and removes it. A repair may promote it in between, so this allows for a second demotion. */
     private MembershipStep removal(long id) {
         MembershipStep givenUp = view -> MembershipSteps.refused(ChangeRefusal.CHANGE_IN_PROGRESS,
-                view, "member " + Long.toHexString(id) + " has been promoted in the meantime");
+                view, "member " + Long.toHexString(id)
+                        + " was promoted to voter while it was being removed; retry the removal");
         return MembershipSteps.inTurn(stepOut(id), stepOut(id), stepOut(id),
                 when(view -> stays(view, id), givenUp));
     }

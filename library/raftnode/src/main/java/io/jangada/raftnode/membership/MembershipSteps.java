@@ -130,9 +130,12 @@ final class MembershipSteps {
                     / 2;
             return view.nowTick() < lastTick + (areActive ? 2 * patienceTicks : 0)
                     ? WAIT
-                    : refused(ChangeRefusal.WOULD_LOSE_QUORUM, view, "too few active voters: "
-                            + active(view, then) + " of the future voters "
-                            + then + ", " + active(view, now) + " of the current voters " + now);
+                    : refused(ChangeRefusal.WOULD_LOSE_QUORUM, view,
+                            "too few active voters: the change needs a"
+                                    + " majority before and after it, but the leader heard from "
+                                    + active(view, then) + " of the future voters "
+                                    + then + " and " + active(view, now) + " of the current voters "
+                                    + now);
         }
 
         private long active(MembershipView view, IdSet voters) {
@@ -164,7 +167,8 @@ final class MembershipSteps {
             }
             if (!view.isMember(id)) {
                 return refused(ChangeRefusal.UNKNOWN_MEMBER, view,
-                        "member " + Long.toHexString(id) + " has been removed in the meantime");
+                        "member " + Long.toHexString(id)
+                                + " was removed from the group while it was catching up");
             }
             if (lastTick < 0) {
                 lastTick = view.nowTick() + patienceTicks;
@@ -175,7 +179,8 @@ final class MembershipSteps {
             return view.nowTick() < lastTick
                     ? WAIT
                     : refused(ChangeRefusal.NOT_CAUGHT_UP, view, "member "
-                            + Long.toHexString(id) + " has not reached index " + rounds.roundIndex()
+                            + Long.toHexString(id) + " did not catch up to index "
+                            + rounds.roundIndex()
                             + " " + attempt + "; it stays a learner");
         }
 
@@ -281,7 +286,7 @@ final class MembershipSteps {
             return view.nowTick() < lastTick
                     ? WAIT
                     : refused(ChangeRefusal.CHANGE_IN_PROGRESS, view,
-                            "another call is changing the voters");
+                            "another call is changing the voters; retry when it has finished");
         }
     }
 
@@ -326,7 +331,9 @@ final class MembershipSteps {
                 effects.accept(new GroupEffect.GiveUpLeadership(begun));
             }
             return begun.isDone()
-                    ? refused(ChangeRefusal.LEADS, view, "no other member took over leadership")
+                    ? refused(ChangeRefusal.LEADS, view,
+                            "the leader must transfer leadership before it leaves,"
+                                    + " but no other member took over; check the other voters, and retry")
                     : WAIT;
         }
     }

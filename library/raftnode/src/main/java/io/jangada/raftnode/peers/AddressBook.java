@@ -243,7 +243,8 @@ public final class AddressBook {
                 && !known.current.equals(known.warnedOf)) {
             known.warnedOf = known.current;
             LOGGER.log(Level.WARNING,
-                    "member " + Long.toHexString(id) + " answers at " + address + ", and not at "
+                    "member " + Long.toHexString(id) + " responds at " + address
+                            + ", not at its configured address "
                             + known.current
                             + ": correct its address with Membership.update and in GroupConfig.members");
         }

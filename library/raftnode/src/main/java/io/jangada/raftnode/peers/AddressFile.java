@@ -98,7 +98,8 @@ public final class AddressFile {
         try {
             return load();
         } catch (IOException e) {
-            LOGGER.log(Level.WARNING, "addresses not read: " + path, e);
+            LOGGER.log(Level.WARNING,
+                    "cannot read the peer cache file " + path + "; continuing without it", e);
             return Bytes.EMPTY;
         }
     }
@@ -127,7 +128,8 @@ public final class AddressFile {
     }
 
     private Bytes damaged() {
-        LOGGER.log(Level.WARNING, "addresses damaged, not used: {0}", path);
+        LOGGER.log(Level.WARNING, "the peer cache file {0} is corrupt; continuing without it",
+                path);
         return Bytes.EMPTY;
     }
 
@@ -160,7 +162,10 @@ public final class AddressFile {
             disk.syncDirectory(directory);
             return true;
         } catch (IOException e) {
-            LOGGER.log(Level.WARNING, "addresses not written: " + path, e);
+            LOGGER.log(Level.WARNING,
+                    "cannot write the peer cache file " + path + "; it may be out of date after"
+                            + " a restart. Check the disk",
+                    e);
             return false;
         }
     }

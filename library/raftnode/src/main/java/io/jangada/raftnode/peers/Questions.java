@@ -66,8 +66,8 @@ public final class Questions {
     /** Asks {@code peer}: see {@code RaftHost.ask}. */
     public CompletableFuture<AskResult> ask(long peer, Bytes question, Duration patience) {
         if (question.size() > PeerMessage.Question.BODY_BYTES_MAX) {
-            throw new IllegalArgumentException("a question of " + question.size()
-                    + " bytes, above " + PeerMessage.Question.BODY_BYTES_MAX);
+            throw new IllegalArgumentException("the request to the peer is " + question.size()
+                    + " bytes, must be at most " + PeerMessage.Question.BODY_BYTES_MAX);
         }
         return ask(peer, number -> new PeerMessage.Question(number, question), patience);
     }

@@ -106,12 +106,13 @@ public final class Fence {
             return Optional.empty();
         }
         return Optional.of("the group was recovered as " + known.standing()
-                + ", so GroupStart.NEW begins no other one. This member has no"
+                + ", so GroupStart.NEW does not bootstrap it again. This member has no"
                 + " entries: "
                 + (last.index() == 0
                         ? ""
-                        : "unless a leader repairs it, destroy the group here, start it again, and ")
-                + "let the leader add it. If you have destroyed the group on all hosts and want an empty one, stop it and call RaftHost.create with"
+                        : "unless a leader repairs it, destroy the group on this host, start it again, and ")
+                + "have the leader add this member. If you have destroyed the group on all hosts and want an empty"
+                + " one, stop the group and call RaftHost.create with"
                 + " generation " + (known.newest() + 1));
     }
 
@@ -170,11 +171,12 @@ public final class Fence {
             mayGoBack = false;
         } else if (sent != range && !hasWarned) {
             hasWarned = true;
-            LOGGER.log(group.level(Level.WARNING, "a peer has another generation"),
+            LOGGER.log(group.level(Level.WARNING, "a peer has a different generation of the group"),
                     "peer " + Long.toHexString(message.from()) + " has "
                             + Generations.describe(sent)
                             + " and this member has " + Generations.describe(range)
-                            + ", so they ignore each other: where the group is outdated, export it,"
+                            + ", so they ignore each other: they run different groups under one group number. On"
+                            + " the host with the outdated group, export the group,"
                             + " destroy it, and start it with GroupStart.JOIN group=" + group.id());
         }
         return sent == state.range();

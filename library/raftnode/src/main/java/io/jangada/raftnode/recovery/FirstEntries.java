@@ -84,7 +84,8 @@ public final class FirstEntries {
     public Optional<String> explainOtherList() {
         return new TreeMap<>(otherLists).entrySet().stream()
                 .filter(other -> hasOtherList(other.getKey())).findFirst()
-                .map(other -> ("member %x has begun the group with the voters %s, and this member with %s, so they do not vote for each other. "
+                .map(other -> ("member %x bootstrapped the group with the voters %s, and this member with %s, so"
+                        + " they do not vote for each other. "
                         + adviceWithoutLeader())
                         .formatted(other.getKey(), new TreeSet<>(other.getValue().voters()),
                                 group.status().confState().voters()));
@@ -99,11 +100,13 @@ public final class FirstEntries {
 
     /* A plain retry would begin the next generation only on the founders whose list has changed. */
     private String adviceWithoutLeader() {
-        return "If the group has never taken a write, destroy it on each founder, call RaftHost.create with one list and generation "
-                + (Generations.of(group.status().term()) + 1) + " there, and start it"
+        return "If the group has never accepted a write, do this on each initial member: destroy the group, call"
+                + " RaftHost.create with the same member list everywhere and generation "
+                + (Generations.of(group.status().term()) + 1) + ", and start the group"
                 + (Generations.range(group.status().term()) % 2 == 0
                         ? ""
-                        : ". The group has a first state: keep a copy of that before, and pass it to create again");
+                        : ". The group was created with an initial state: copy that state before you destroy the"
+                                + " group, and pass it to RaftHost.create again");
     }
 
     /** Whether this member needs another answer of {@code peer}. */
@@ -149,7 +152,8 @@ public final class FirstEntries {
     }
 
     private String describeOther(Collection<Long> voters) {
-        return ("group %s has begun with the voters %s, but this member's configuration names %s. If the others commit writes,"
+        return ("group %s was bootstrapped with the voters %s, but this member's configuration lists %s. If the"
+                + " other members commit writes,"
                 + " destroy the group on this host, and start it with GroupStart.JOIN and an empty state. %s")
                 .formatted(group.id(), voters, group.status().confState().voters(),
                         adviceWithoutLeader());

@@ -52,7 +52,8 @@ public final class FounderCheck implements GroupPart {
     private void giveUp(long peer) {
         if (choice == Choice.SAME_GENERATION) {
             // All hosts have destroyed the group, and only this one had missed its election. With a loss, the Fence lets it follow.
-            recovery.votingRight().lost("the other founders have begun a later generation");
+            recovery.votingRight().lost(
+                    "the other initial members have re-created the group in a later generation");
         } else {
             recovery.inbox().fail(new AlreadyBegunException(explain(peer)));
         }
@@ -65,8 +66,10 @@ public final class FounderCheck implements GroupPart {
         }
         List<Long> others = founders().stream().filter(this::runsAnotherGeneration).toList();
         return outnumber(others)
-                ? Optional.of("the member waits for the other founders; if you are replacing the"
-                        + " group host by host, go on. Otherwise: " + explain(others.getFirst()))
+                ? Optional.of(
+                        "the member is waiting for the other initial members. If you are re-creating the"
+                                + " group host by host, continue with the next host. Otherwise: "
+                                + explain(others.getFirst()))
                 : Optional.empty();
     }
 
@@ -102,10 +105,10 @@ public final class FounderCheck implements GroupPart {
         long ownTerm = group.status().term();
         long newestTerm = founders().stream().mapToLong(id -> log(id).term()).reduce(ownTerm,
                 Math::max);
-        return ("member %x has begun %s of group %s, which can elect no leader: member %x runs %s."
-                + " If the others have a leader, destroy this group on this host, and start it with"
-                + " GroupStart.JOIN and an empty state. To give up all data of the group instead, destroy"
-                + " it on each founder, call RaftHost.create with generation %s there, and start it")
+        return ("member %x bootstrapped %s of group %s, and cannot elect a leader, because member %x runs %s."
+                + " If the other members have a leader, destroy this group on this host, and start it with"
+                + " GroupStart.JOIN and an empty state. To give up all data of the group instead, do this on each"
+                + " initial member: destroy the group, call RaftHost.create with generation %s, and start the group")
                 .formatted(group.memberId(), Generations.describe(Generations.range(ownTerm)),
                         group.id(), peer,
                         Generations.describe(Generations.range(log(peer).term())),

@@ -55,9 +55,9 @@ public final class GroupsWithoutData {
         } else if (withoutDataTicks.merge(group.id(), 1, Integer::sum) >= NO_DATA_TICKS) {
             group.inbox().fail(new IllegalStateException("group " + group.id()
                     + " can never elect a leader among the configured members: all have discarded or lost"
-                    + " its data. If only the states are missing, put them back, and export the group."
-                    + " If it has moved to other hosts, start it with GroupStart.JOIN. To begin it"
-                    + " again, empty, destroy it on each host, and then start it with GroupStart.NEW"));
+                    + " its data. If only the state machines' files are missing, put them back, and export the group."
+                    + " If the group has moved to other hosts, start it with GroupStart.JOIN. To re-create it"
+                    + " empty, destroy it on each host, and then start it with GroupStart.NEW"));
         }
     }
 }

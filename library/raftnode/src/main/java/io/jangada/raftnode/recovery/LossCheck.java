@@ -122,9 +122,10 @@ public final class LossCheck {
 
     private void failIfConflictLasts(long peer, Run other) throws IOException {
         if (hasLasted(conflictSinceNanos, peer, CONFLICT_NANOS)) {
-            throw new IOException(("another process runs as member %x (run %s): peer %x hears it."
-                    + " Two copies of one data directory must not run; stop one of them")
-                    .formatted(file.saved().identity.memberId(), other.number(), peer));
+            throw new IOException(
+                    ("another process runs as member %x (start number %s): peer %x is receiving"
+                            + " messages from it. Two copies of one data directory must not run at the same time; stop one of them")
+                            .formatted(file.saved().identity.memberId(), other.number(), peer));
         }
     }
 
@@ -133,10 +134,11 @@ public final class LossCheck {
         if (!hasLasted(disputeSinceNanos, peer, DISPUTE_NANOS)) {
             return;
         }
-        String dispute = ("this member or its peer runs on the wrong data directory: peer %x knows a"
-                + " run that member %x lacks. Keep all directories. Restart the wrong one on its true"
-                + " directory, or on a new one if that is lost. If the peer was the wrong one and stays"
-                + " down, restart this host").formatted(peer, file.saved().identity.memberId());
+        String dispute = ("this member or its peer runs on the wrong data directory: peer %x recorded a start of"
+                + " member %x that is missing from this data directory. Keep all directories. Find the member that"
+                + " is on the wrong directory, and restart it on the correct one, or on a new one if the correct"
+                + " one is lost. If that member is the peer and it stays down, restart this host")
+                .formatted(peer, file.saved().identity.memberId());
         LOGGER.log(Level.WARNING, dispute);
         disputeSinceNanos.remove(peer);
         for (Recovery group : groups.stream().toList()) {
@@ -203,7 +205,9 @@ public final class LossCheck {
             if (right.knowsMembers()) {
                 decided.add(group.id());
                 if (scope.covers(group.id()) && !right.isAlone()) {
-                    right.lost("group " + proof.id() + " shows that the disk is an older copy");
+                    right.lost("group " + proof.id()
+                            + " is missing data that a peer saw earlier, so the whole"
+                            + " data directory counts as an older copy");
                 }
             }
         }
@@ -248,7 +252,8 @@ public final class LossCheck {
                         shared.about(group.id()).durable().index());
         if (!right.isAlone() || (hasGroup && file.saved().lostRuns.isEmpty())) {
             right.lost(
-                    "peer %x knows run %s of this member, which the data directory, in run %s, does not remember"
+                    ("peer %x recorded a start of this member (number %s) that is missing from the data directory"
+                            + " (now at start number %s), so the directory was emptied or replaced")
                             .formatted(peer, run.number(), file.saved().run().number()));
         }
         return true;

@@ -60,7 +60,9 @@ public final class MemberFile implements Losses {
         next = read(file, identity);
         if (!next.identity.equals(identity)) {
             throw new IOException(
-                    file.path() + " belongs to " + next.identity + ", not to " + identity);
+                    file.path() + " belongs to " + next.identity + ", not to " + identity
+                            + ": check the data"
+                            + " directory, the cluster ID and the member ID");
         }
         next.addRun(next.nextNonce(nonce));
         file.write(next.encode());
@@ -73,8 +75,10 @@ public final class MemberFile implements Losses {
             return new MemberRecord(file.content().orElse(Bytes.EMPTY));
         } catch (MalformedFieldException none) {
             if (file.isDamaged() || file.content().isPresent()) {
-                LOGGER.log(Level.WARNING, "nothing in {0} can be read; the peers will say whether"
-                        + " this member has lost data", file.path());
+                LOGGER.log(Level.WARNING,
+                        "the member record {0} is corrupt; starting with an empty record, and"
+                                + " asking the peers whether this member has lost data",
+                        file.path());
             }
             return MemberRecord.blank(identity);
         }
@@ -132,7 +136,9 @@ public final class MemberFile implements Losses {
             waiting.clear();
         } catch (DiskFullException noRoom) {
             LOGGER.log(isFull() ? Level.DEBUG : Level.WARNING,
-                    "what this member remembers of runs waits for room: " + noRoom.getMessage());
+                    "cannot write " + file.path()
+                            + " because the disk is full; retrying every second: "
+                            + noRoom.getMessage());
             disk = new OnDisk(saved(), true);
             walLoop.schedule(this::save, RETRY_NANOS);
         } catch (IOException e) {

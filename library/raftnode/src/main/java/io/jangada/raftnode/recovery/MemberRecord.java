@@ -66,7 +66,9 @@ public final class MemberRecord {
         lostRuns = in.list(RUNS_MAX, () -> Run.read(skipUnused(in)));
         logs = in.map(PEERS_MAX, () -> new Logs(Run.read(in), in.map(LOGS_MAX, in::entryId)));
         if (in.hasMore()) {
-            throw new MalformedFieldException(in.rest().size() + " bytes after the last field");
+            throw new MalformedFieldException(
+                    "the member record has " + in.rest().size() + " unexpected bytes"
+                            + " after the last field");
         }
     }
 

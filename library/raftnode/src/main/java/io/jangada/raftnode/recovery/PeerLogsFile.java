@@ -54,7 +54,8 @@ final class PeerLogsFile {
                     : Map.of();
         } catch (IOException | MalformedFieldException e) {
             LOGGER.log(Level.WARNING,
-                    "{0} is not used; the peers will report their logs again: {1}", path,
+                    "ignoring the unreadable file {0} ({1}); the peers will report their log positions again",
+                    path,
                     e.getMessage());
             return Map.of();
         }
@@ -63,7 +64,8 @@ final class PeerLogsFile {
     private Bytes content() throws IOException {
         try (DiskFile file = disk.open(path)) {
             if (file.bytes() > BYTES_MAX) {
-                throw new IOException("it has " + file.bytes() + " bytes, above " + BYTES_MAX);
+                throw new IOException("the file is " + file.bytes()
+                        + " bytes, which exceeds the limit of " + BYTES_MAX);
             }
             ByteBuffer all = ByteBuffer.allocate((int) file.bytes());
             file.read(all, 0);
@@ -71,7 +73,7 @@ final class PeerLogsFile {
             int expected = in.int32();
             Bytes content = in.rest();
             if (checksum(content.asByteBuffer()) != expected) {
-                throw new IOException("its checksum is wrong");
+                throw new IOException("the checksum of the file does not match its content");
             }
             return content;
         }
@@ -87,7 +89,10 @@ final class PeerLogsFile {
                     .toBytes());
             hasFailed = false;
         } catch (IOException e) {
-            LOGGER.log(hasFailed ? Level.DEBUG : Level.WARNING, "{0} is not written: {1}", path,
+            LOGGER.log(hasFailed ? Level.DEBUG : Level.WARNING,
+                    "cannot save the log positions of the peers to {0}"
+                            + " ({1}); retrying later",
+                    path,
                     e.getMessage());
             hasFailed = true;
         }

@@ -118,8 +118,9 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
                 inbox.post(new GroupEvent.BindingsSaved(token, true));
             } catch (IOException failed) {
                 Level level = failed instanceof DiskFullException ? Level.DEBUG : Level.WARNING; // The log reports a full disk.
-                LOGGER.log(group.level(level, "a repair is not stored yet"),
-                        "a repair is not stored yet group=" + id() + " error=" + failed);
+                LOGGER.log(group.level(level, "cannot record the repair of a member on disk"),
+                        "cannot record the repair of a member on disk; retrying every second group="
+                                + id() + " error=" + failed);
                 inbox.post(new GroupEvent.BindingsSaved(token, false));
             }
         });
@@ -167,7 +168,9 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
      */
     public void rivalHeard(Member leader, boolean knewLostRun) {
         if (knewLostRun && bindings.of(group.memberId()).equals(Binding.NONE)) {
-            votingRight.lost("peer %x leads the group, and knew a lost run".formatted(leader.id()));
+            votingRight.lost(
+                    "peer %x leads the group, and knew this member when it ran on a different data directory"
+                            .formatted(leader.id()));
         }
         if (votingRight.isLeftBehind()) {
             inbox.fail(new LeftBehindException(group.memberId(), group.id(), leader));
@@ -175,11 +178,11 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
                 && !status().hasHeardRival()) {
             group.rivalHeard();
             RIVALS_LOGGER.log(group.level(Level.ERROR, "there are two groups of one number"),
-                    "there are two groups of this number, and each acknowledges"
-                            + " writes: member {1} leads one alone, and member {2} leads other"
-                            + " members. Choose one side, and export the group on the other: it has the"
-                            + " only copy of its writes. Then destroy this group there, start it with"
-                            + " GroupStart.JOIN and an empty state, and let the leader add those members"
+                    "there are two groups of this number, and each acknowledges writes (split brain): member {1}"
+                            + " leads a group in which only it votes, and member {2} leads a group of other"
+                            + " members. Choose the side to keep. On the other side, first export the group,"
+                            + " because it has the only copy of its writes. Then destroy this group there, start"
+                            + " it with GroupStart.JOIN and an empty state, and have the remaining leader add those members"
                             + " group={0,number,#}",
                     group.id(), Long.toHexString(group.memberId()), Long.toHexString(leader.id()));
         }

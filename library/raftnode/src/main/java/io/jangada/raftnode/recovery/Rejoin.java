@@ -26,15 +26,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's two steps to repair a member that has lost data; {@link VotingRight} is that member's side.
- *
- * <ol>
- * <li>The member reports its loss. The leader demotes it to a learner. That entry binds the member to its new log, and records whether it
- *     was a voter.
- * <li>The member has applied that entry, and reports the ID of its log. The leader promotes a former voter once it has caught up.
- * </ol>
- *
- * <p>The {@link Binding} shows which step is next, so a new leader continues the repair. Belongs to the node loop.
+ * The leader's side of {@linkplain io.jangada.raftnode.recovery a repair}: proposes the demotion, and later the promotion. The
+ * member's {@link Binding} shows which of them is next. Belongs to the node loop.
  */
 public final class Rejoin {
     private static final Logger LOGGER = System.getLogger(Rejoin.class.getName());
@@ -169,8 +162,8 @@ public final class Rejoin {
 
     private void propose(ConfChange change) {
         ConfChangeSingle step = change.changes().getFirst();
-        LOGGER.log(group.level(Level.INFO, "a member that lost data comes back"),
-                "a member that lost data comes back group={0,number,#} member={1} step={2}",
+        LOGGER.log(group.level(Level.INFO, "repairing a member that lost data"),
+                "repairing a member that lost data group={0,number,#} member={1} step={2}",
                 group.id(), Long.toHexString(step.nodeId()), step.type());
         lastChange = new CompletableFuture<>();
         effects.accept(new GroupEffect.ProposeAsLeader(change, lastChange));

@@ -77,7 +77,10 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
                     bindings.save(id);
                 }
             } catch (IOException failed) { // The peer's next report brings another attempt.
-                LOGGER.log(Level.DEBUG, "the marks of stray logs are not stored yet", failed);
+                LOGGER.log(Level.DEBUG,
+                        "cannot record on disk that some logs may have diverged from their groups;"
+                                + " retrying at the peer's next report",
+                        failed);
             }
         });
     }

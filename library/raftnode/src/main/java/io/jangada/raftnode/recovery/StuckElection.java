@@ -68,11 +68,11 @@ final class StuckElection {
 
     private String advice() {
         return Generations.isPastStart(group.core().basicStatus().last())
-                ? ", as after their disks were put back to copies that were not made at the same moment."
-                        + " Keep all directories. If a member has started without its volume, and none of"
-                        + " its groups was repaired since, restart it on the volume. Otherwise continue the group with the state of the member"
-                        + " whose log ends with the highest term, and then the highest index. But a"
-                        + " higher term with a lower index may be a second history, so check the data first"
+                ? ", for example because their disks were restored from copies made at different times. Keep all"
+                        + " directories. If a member started without its volume, and none of its groups has been"
+                        + " repaired since, restart it on the volume. Otherwise recover the group from the member"
+                        + " whose log ends with the highest term, and then the highest index. Check its data"
+                        + " first, because a log with a higher term but a lower index may come from a split brain"
                 : ". " + LossScope.adviceIfNew(group.id());
     }
 }

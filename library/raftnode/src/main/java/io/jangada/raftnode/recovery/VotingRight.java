@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this member may vote in a group. Raft is safe only if a voter remembers its votes and the entries that it acknowledged
- * (Raft thesis 3.6, 3.8). So this member votes, and its acknowledgements as a voter count, only in the state VOTING.
+ * Decides whether this member may vote in a group. It votes, and its acknowledgements as a voter count, only in the state
+ * VOTING. {@linkplain io.jangada.raftnode.recovery The package comment} explains why.
  *
  * <pre>
  * state        event                                                     next state
@@ -133,7 +133,7 @@ public final class VotingRight {
         isShortfallKnown = losses.has(group);
         hasRecovered = losses.hasRecovered(group);
         if (isShortfallKnown && !isLeftBehind()) {
-            logLoss("the data directory records a loss that covers this group");
+            logLoss("the data directory records an earlier data loss that may include this group");
         }
     }
 
@@ -259,7 +259,8 @@ public final class VotingRight {
                 events.accept(new GroupEvent.BindingsDue());
             } else {
                 superseded();
-                lost("entry " + binding.logId() + " has bound this member to another log");
+                lost("this member was repaired on a different data directory at log index "
+                        + binding.logId() + ", so this directory is out of date");
             }
         }
     }
@@ -282,7 +283,7 @@ public final class VotingRight {
             return;
         }
         if (isCoveredByLoss.test(group) && !isAlone()) {
-            lost("the data directory has lost data of all its groups");
+            lost("the data directory lost data, which may affect every group on this host");
         } else if (hasEnoughAnswers(ticks)) {
             startVoting();
         }
@@ -353,7 +354,7 @@ public final class VotingRight {
                 && promise.compareTo(start.log()) > 0;
         if (isProven) {
             isShortfallKnown = true;
-            lost("peer %x knows that it had term %s and index %s, but it began with %s and %s"
+            lost("peer %x saw this member at term %s and index %s, but the member restarted with only term %s and index %s"
                     .formatted(peer, promise.term(), promise.index(), start.log().term(),
                             start.log().index()));
         }
@@ -391,10 +392,12 @@ public final class VotingRight {
         losses.add(group);
         state = State.LOST_DATA;
         if (wasAlone) {
-            log(Level.ERROR, "member votes alone in a group that has others, and abstains: its data"
-                    + " directory was emptied, or is an older copy; if it is right, and the others are"
-                    + " to be given up, stop them and recover the group on this member, or force a new"
-                    + " cluster", " reason=\"" + why + "\"");
+            log(Level.ERROR,
+                    "member votes alone in a group that has others: its data directory lists it as the"
+                            + " only voter, but was emptied or is an older copy, so the member stops voting. Only if this"
+                            + " directory is correct and you want to abandon the other members: stop them, and then"
+                            + " recover the group on this member (library) or force a new cluster (server)",
+                    " reason=\"" + why + "\"");
         } else {
             logLoss(why);
         }
@@ -418,7 +421,9 @@ public final class VotingRight {
             wasUnderRepair = false;
             answered.clear();
             majorityTicks = 0;
-            log(Level.WARNING, "an operator has declared the group new", "");
+            log(Level.WARNING,
+                    "an operator has declared the group new; the member no longer waits for a repair",
+                    "");
             advance();
         }
     }
