@@ -29,7 +29,8 @@ final class CheckpointSchedule {
     /** A schedule for the deadlines of {@code clock}. With an {@code interval} of 0, no checkpoint is ever due. */
     CheckpointSchedule(LeaseClock clock, Clock time, Duration interval) {
         if (interval.isNegative()) {
-            throw new IllegalArgumentException("checkpoint interval " + interval + ", below 0");
+            throw new IllegalArgumentException(
+                    "the lease checkpoint interval is " + interval + ", must not be negative");
         }
         this.clock = clock;
         this.time = time;

@@ -13,13 +13,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stores the remaining times of leases through the log, and removes them before renewals (ADR 22). Serves one term of a leader. Server
- * loop.
+ * Stores the remaining TTLs of leases through the log, and removes them before renewals; {@link Renewals} explains why. Serves
+ * one term of a leader. Server loop.
  *
- * <p>The next leader trusts a checkpoint. So no client may learn of a renewal while an older
- * checkpoint is stored, or may still be committed. A lease therefore counts as having a checkpoint
- * from the proposal on, whatever its outcome, until a later removal is committed. Only one entry is
- * under way at a time, and the log has a leader's own entries in the order of their proposals.
+ * <p>A lease counts as having a checkpoint from the proposal on, whatever its outcome, until a later removal is committed. Only
+ * one entry is in flight at a time, and the log has a leader's own entries in the order of their proposals.
  */
 final class Checkpoints {
     /** The number of leases in one entry; each takes at most 19 bytes. */

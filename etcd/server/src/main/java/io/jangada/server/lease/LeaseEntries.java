@@ -17,10 +17,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which leases the unapplied entries of this member's log may change (ADR 34). Followers keep it too, since they may lead before they
- * have applied their log. It may name too many leases, but never too few.
+ * Tracks which leases the unapplied entries of this member's log may change, for {@link Renewals}. It may name too many leases,
+ * but never too few.
  *
- * <p>Thread-safe by its lock: the node loop adds entries, and the server loop asks and forgets.
+ * <p>Thread-safe by its lock: the node loop adds entries, and the server loop queries and removes them.
  */
 final class LeaseEntries implements LogListener {
     /** With more leases in unapplied entries, all these entries count as unknown. */

@@ -23,12 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the expiry of leases while this member leads, and revokes expired leases through the log. A revocation takes effect only in this
- * leader's term. So a leader that was deposed without knowing it cannot end leases that its successor has renewed. The server loop owns all
- * state; any thread may call the methods.
- *
- * <p>A new leader gives each lease its full time, or the time of its {@linkplain Checkpoints checkpoint}. It finishes the revocations that have
- * begun. ADR 34 says why {@link Renewals} need not wait for the apply loop.
+ * Tracks the expiry of leases while this member leads, and revokes expired leases through the log. {@link Renewals} explains how
+ * renewals, expiry and failovers interact. The server loop owns all state; any thread may call the methods.
  */
 public final class LeaseKeeper {
     private static final long CHECK_NANOS = Duration.ofMillis(500).toNanos();
@@ -293,8 +289,7 @@ public final class LeaseKeeper {
     /**
      * Renews a lease, once a quorum has confirmed that this member leads. The lease does not expire while the renewal waits.
      *
-     * <p>If the lease has a checkpoint, the answer waits until its removal is committed. If the lease has expired and its
-     * revocation is in progress, the outcome is open: should the revocation be lost, the next leader gives the lease more time.
+     * <p>{@link Renewals} lists the steps.
      *
      * @param answer gets the lease's TTL in seconds, or nothing if the lease does not exist; the server loop calls it
      * @param unknown runs instead if this member does not lead yet or any more, the lease is being revoked, or its checkpoint could not be

@@ -1,5 +1,5 @@
 /**
- * The expiry of leases on the leader. Owned by the server loop.
+ * The renewal and expiry of leases on the leader, which {@code Renewals} explains. Owned by the server loop.
  *
  * <p>Layer: services.
  */

@@ -2,9 +2,8 @@
 package io.jangada.server.internal.scheduler;
 
 /**
- * Something that calls compete for. Cheap and expensive work have different lanes, so cheap work never waits behind expensive work.
- *
- * <p>A call that has a turn may wait only for a lane that comes later here. So no two calls wait for each other.
+ * A resource that calls queue for: see {@link Scheduler}. The order of the constants prevents deadlock: a call that holds a turn
+ * may wait only for a later lane.
  */
 public enum Lane {
     /** The bytes that cannot wait: connections, calls, watchers, starts of requests, and small responses without a turn. */

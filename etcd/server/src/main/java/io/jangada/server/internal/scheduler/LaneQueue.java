@@ -8,16 +8,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whose turn it is in one lane. The scheduler's lock guards the queue.
- *
- * <p>The lane gives turns while it is below its capacity, whatever their size. So it exceeds the capacity by at most one turn, and a large
- * claim neither starves nor holds up the others. The same goes for the shares of a client and of a connection.
- *
- * <p>A client may read on in a stream only after another call has returned. So {@linkplain Claim#isStreamed streamed} turns always leave
- * a quarter of the lane, and of each share, to the other claims. The two kinds wait in different lines, which alternate.
+ * The usage and the waiting claims of one lane. It applies the capacity, the shares and the two reserves that {@link Scheduler}
+ * explains. {@linkplain Claim#isStreamed Streamed} claims and all others wait in separate lines, which are served alternately.
+ * The scheduler's lock guards the queue.
  */
 final class LaneQueue {
-    /** A client that freezes keeps its memory. So it gets only a part, even while nobody else asks. */
+    /** A client's share is the capacity divided by this. */
     private static final int CLIENT_PARTS = 2;
     private static final int CONNECTION_PARTS = 8;
     private static final int PLAIN_PARTS = 4;

@@ -18,11 +18,86 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the work of all clients (ADR 32). Each call has a {@link Ticket}, and waits for its {@link Turn} in a {@link Lane}. If waiting does
- * not help, the scheduler refuses calls of the client that holds most.
+ * A member's admission control: it decides when a client's call may use memory, a reader thread or the Raft log.
  *
- * <p>It has no thread and no timer, so its decisions depend only on the order of the calls to it. Thread-safe: one lock guards all objects
- * of this package. Work and refusals run after the lock is released.
+ * <h2>The problem</h2>
+ *
+ * <p>A request of a few bytes can need megabytes for its response, and that memory stays in use until the client reads it.
+ * Without a limit, one client can run the member out of memory. With one shared limit, that client can use it all up, and then
+ * everybody's requests fail. So the scheduler makes expensive work <em>wait</em>, in a fair order, and lets cheap work pass. It
+ * refuses a call only when waiting cannot help.
+ *
+ * <p>A {@link Lane} is one resource, with a capacity and a queue. There are lanes for the memory of large requests, the memory of
+ * responses, reader threads, and writes in flight. The last three have one lane for cheap work and one for expensive work; a
+ * message above 32 KiB is large. A {@link Turn} is a permit for some amount of a lane, as from a semaphore. A call asks for a
+ * turn before it does the work, and releases the turn afterwards. A waiting call blocks no thread, and most of a large request
+ * stays at its sender, held back by flow control. A <em>client</em> is a user, or else a certificate name, or else an address.
+ *
+ * <h2>An example</h2>
+ *
+ * <p>With a 1 GiB heap, the lane for large responses has 128 MiB. One client may hold 64 MiB of it, and one connection 16 MiB.
+ *
+ * <ol>
+ *   <li>Client A sends 100 gets of a 1 MiB value on one connection, and reads the responses slowly. About 16 gets are admitted.
+ *       The others wait, although the lane is almost empty, because the connection has used up its share.
+ *   <li>A sends a small get on the same connection. It uses the lane for small responses, so it overtakes the waiting gets.
+ *   <li>A repeats step 1 on more connections until it holds 64 MiB. Client B does the same, and the lane is full.
+ *   <li>Client C asks for one large value, and must wait. As responses are sent, the freed memory goes to A, B and C in rotation.
+ *       So C waits for at most one more get of A and one of B to be admitted, and not for their hundreds.
+ *   <li>If A and B stop reading instead, no memory is freed. After 10 s, the scheduler fails their stalled calls until C is
+ *       admitted.
+ * </ol>
+ *
+ * <h2>When a call waits</h2>
+ *
+ * <ul>
+ *   <li><b>Capacity.</b> A lane admits a call of any size while its usage is below its capacity. The last call may overshoot, so
+ *       even a call that is larger than the whole lane does not starve.
+ *   <li><b>Shares.</b> In the request and response lanes, a call also waits while its client holds half of the capacity, or its
+ *       connection an eighth. This applies even on an idle member, because a client that freezes gives nothing back. Reader
+ *       threads and writes need no shares, because the member finishes that work without the client's help.
+ *   <li><b>Order.</b> Waiting clients are served round-robin, and so are the connections of each client.
+ *   <li><b>No deadlock.</b> A call that holds a turn waits only for a later lane: request, response, reader, write. If a running
+ *       read needs more memory than it can get, it gives up its thread and its partial result, waits, and starts again.
+ *   <li><b>Two reserves</b> admit calls beyond a full lane or share. First, unary calls always have a quarter of each, however
+ *       much response streams hold, because a client may not read its watch until a get returns. Requests up to 64 KiB have the
+ *       same protection from longer uploads. Second, a connection with at most 4 KiB of unsent small responses may get another
+ *       one, until that lane holds three times its capacity. So a client's frozen connections do not block its healthy ones.
+ *   <li><b>Writes.</b> Nothing can overtake an entry in the log, so a flood must wait before it is proposed. A write holds its
+ *       turn until it has a result. At first, the turn covers the estimated work of applying the write. While other writes wait,
+ *       the turn shrinks to about the write's size, once 2 ms have passed and the member has applied what was committed by then.
+ *       So a slow state machine slows admission, while a slow commit only limits the bytes in flight. Scans, range deletions and
+ *       very long transactions keep part of their cost, because their size does not bound their work.
+ * </ul>
+ *
+ * <h2>When a call is refused</h2>
+ *
+ * <ul>
+ *   <li>Some memory cannot wait, because it is already allocated when it is counted: connections, open calls and watchers
+ *       ({@link Lane#OPEN_CALLS}), and responses whose size was not predicted. If it exceeds its limit, the scheduler picks the
+ *       client that holds the most, and fails calls on that client's heaviest connection, no matter who allocated last.
+ *   <li>A call is <em>stalled</em> while the member waits for its client to send or read the next 4 KiB. It fails after 10 s if a
+ *       different connection waits for its memory, or after {@code --client-stall-timeout} if any call waits in the lane.
+ *   <li>If more than {@code --max-waiting-ranges} reads wait in a lane, the client with the most waiting reads loses one.
+ *   <li>A request exceeds one of the operator's rate limits ({@link Rates}), which are off by default.
+ * </ul>
+ *
+ * <h2>What it does not do</h2>
+ *
+ * <p>Each member schedules only its own clients, so a small write still waits for all entries that any member has already
+ * proposed. The rotation counts calls, not bytes, and applications with the same client name have one share between them. The
+ * scheduler puts no timeout on a wait. It never delays Raft's messages or compactions, and each keep-alive stream may always have
+ * one lease renewal in flight. Permissions are checked elsewhere, by {@code FrontDoor}. ADR 32 has the rejected alternatives.
+ *
+ * <h2>Classes and threads</h2>
+ *
+ * <p>The transport opens a {@link Ticket} for each call, through which the call asks for turns. {@link Capacities} sizes the
+ * lanes, {@link LaneQueue} checks capacity and shares, {@link Line} keeps the order, and {@link Victims} picks the calls to fail.
+ * Outside this package, {@code ReadCall} and {@code WriteCall} take a request through its lanes, and {@code ApplyPace} shrinks
+ * write turns.
+ *
+ * <p>The scheduler has no thread or timer, so the simulator can replay its decisions. Thread-safe: one lock guards all lanes,
+ * clients and calls. Admitted work and refusal callbacks run after the lock is released.
  */
 public final class Scheduler {
     /** The time between two calls of {@link #tick}. */

@@ -35,7 +35,9 @@ final class Victims {
                 heaviest = one;
             }
         }
-        return Objects.requireNonNull(heaviest, "nobody holds the memory of a full lane");
+        return Objects.requireNonNull(heaviest,
+                "internal error: the scheduler is above its memory limit, but no"
+                        + " client holds memory");
     }
 
     /** The calls that hold memory in {@code lane} and wait for their clients. Those of the heaviest client come first. */
