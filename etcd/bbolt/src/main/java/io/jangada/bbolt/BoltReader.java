@@ -56,11 +56,11 @@ public final class BoltReader {
             }
         }
         Meta meta = best.orElseThrow(() -> new BoltDamagedException(0,
-                "no valid meta page: the file is damaged, or does not have bbolt's format"));
+                "no valid meta page: the file is corrupt, or is not a bbolt database"));
         long pagesMax = Math.min(fileBytes / meta.pageBytes(), Integer.MAX_VALUE);
         if (meta.pages() < Format.FIRST_PAGE || meta.pages() > pagesMax) {
             throw new BoltDamagedException(0, "the meta page claims " + meta.pages()
-                    + " pages in a file of " + pagesMax);
+                    + " pages, but the file has " + pagesMax);
         }
         return new BoltReader(file, meta);
     }
@@ -123,14 +123,15 @@ public final class BoltReader {
     private void bucket(Node in, int element, BoltVisitor visitor) throws IOException {
         ByteBuffer value = in.value(element).order(in.bytes().order());
         if (value.remaining() < Format.BUCKET_BYTES) {
-            throw new BoltDamagedException(in.id(), "element " + element + ": a bucket of "
-                    + value.remaining() + " bytes, at least " + Format.BUCKET_BYTES);
+            throw new BoltDamagedException(in.id(), "the bucket in element " + element + " has "
+                    + value.remaining() + " bytes, but needs at least " + Format.BUCKET_BYTES);
         }
         lastKey = null;
         Elements rows = (leaf, row) -> {
             if (leaf.isBucket(row)) {
                 throw new BoltDamagedException(leaf.id(),
-                        "element " + row + " is a bucket in a bucket");
+                        "element " + row
+                                + " is a nested bucket, which etcd's databases do not have");
             }
             visitor.row(leaf.key(row), leaf.value(row));
         };
@@ -142,14 +143,15 @@ public final class BoltReader {
         Node inlined = Node.of(in.id(), value.slice(Format.BUCKET_BYTES,
                 value.remaining() - Format.BUCKET_BYTES).order(value.order()));
         if (!inlined.isLeaf()) {
-            throw new BoltDamagedException(in.id(), "a bucket is inlined, but not a leaf");
+            throw new BoltDamagedException(in.id(), "an inline bucket is not a leaf page");
         }
         leaf(inlined, rows);
     }
 
     private void walk(long id, int depth, Elements elements) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw new BoltDamagedException(id, "a tree deeper than " + DEPTH_MAX + " pages");
+            throw new BoltDamagedException(id,
+                    "the B+tree is more than " + DEPTH_MAX + " levels deep");
         }
         Node node = load(id);
         if (node.isLeaf()) {
@@ -166,7 +168,7 @@ public final class BoltReader {
             ByteBuffer key = node.key(i);
             if (lastKey != null && Format.compare(lastKey, key) >= 0) {
                 throw new BoltDamagedException(node.id(),
-                        "the key of element " + i + " is not after the one before it");
+                        "the key of element " + i + " is out of order");
             }
             elements.element(node, i);
             lastKey = key;
@@ -175,24 +177,26 @@ public final class BoltReader {
 
     private Node load(long id) throws IOException {
         if (id < Format.FIRST_PAGE || id >= meta.pages()) {
-            throw new BoltDamagedException(id, "is named, but not in [" + Format.FIRST_PAGE + ", "
-                    + meta.pages() + ")");
+            throw new BoltDamagedException(id,
+                    "the tree refers to this page, but valid page numbers are in ["
+                            + Format.FIRST_PAGE + ", " + meta.pages() + ")");
         }
         ByteBuffer page = Format.allocate(meta.pageBytes());
         read(id, id * meta.pageBytes(), page);
         if (page.getLong(0) != id) {
-            throw new BoltDamagedException(id, "has the number of page " + page.getLong(0));
+            throw new BoltDamagedException(id,
+                    "the page header has the wrong page number " + page.getLong(0));
         }
         long overflow = Integer.toUnsignedLong(page.getInt(12));
         long bytes = (overflow + 1) * meta.pageBytes();
         if (id + overflow >= meta.pages() || bytes > Format.RUN_BYTES_MAX) {
-            throw new BoltDamagedException(id, "overflows into " + overflow
-                    + " pages, beyond page " + meta.pages() + " or " + Format.RUN_BYTES_MAX
-                    + " bytes");
+            throw new BoltDamagedException(id,
+                    "its " + overflow + " overflow pages exceed the database's " + meta.pages()
+                            + " pages, or the limit of " + Format.RUN_BYTES_MAX + " bytes");
         }
         for (long one = id; one <= id + overflow; one++) {
             if (seen.get((int) one)) {
-                throw new BoltDamagedException(one, "is used more than once");
+                throw new BoltDamagedException(one, "the page is used more than once");
             }
             seen.set((int) one);
         }
@@ -206,7 +210,7 @@ public final class BoltReader {
 
     private void read(long id, long at, ByteBuffer into) throws IOException {
         if (!readFully(file, at, into)) {
-            throw new BoltDamagedException(id, "the file ends in it");
+            throw new BoltDamagedException(id, "the file is truncated in this page");
         }
     }
 }

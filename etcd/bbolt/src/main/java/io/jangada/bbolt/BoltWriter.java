@@ -68,12 +68,13 @@ public final class BoltWriter {
         checkOpen();
         Tree open = tree;
         if (open == null) {
-            throw new IllegalStateException("a row outside of a bucket");
+            throw new IllegalStateException(
+                    "cannot write a key-value pair before a bucket is started");
         }
         check(rowKey, key);
         if (value.remaining() > VALUE_BYTES_MAX) {
-            throw new IllegalArgumentException("value of " + value.remaining()
-                    + " bytes, at most " + VALUE_BYTES_MAX);
+            throw new IllegalArgumentException("the value has " + value.remaining()
+                    + " bytes, but the limit is " + VALUE_BYTES_MAX);
         }
         ByteBuffer copied = copy(rowKey);
         open.add(0, copied, copy(value));
@@ -86,12 +87,13 @@ public final class BoltWriter {
 
     private static void check(ByteBuffer next, @Nullable ByteBuffer before) {
         if (!next.hasRemaining() || next.remaining() > Format.KEY_BYTES_MAX) {
-            throw new IllegalArgumentException("key of " + next.remaining()
-                    + " bytes, not in [1, " + Format.KEY_BYTES_MAX + "]");
+            throw new IllegalArgumentException("the key has " + next.remaining()
+                    + " bytes, must have between 1 and " + Format.KEY_BYTES_MAX);
         }
         if (before != null && Format.compare(before, next) >= 0) {
-            throw new IllegalArgumentException("key of " + next.remaining()
-                    + " bytes is not after the one before it");
+            throw new IllegalArgumentException(
+                    "keys must be written in ascending order, but a key of " + next.remaining()
+                            + " bytes is not greater than the previous key");
         }
     }
 
@@ -143,7 +145,7 @@ public final class BoltWriter {
 
     private void checkOpen() {
         if (finished) {
-            throw new IllegalStateException("the file is finished");
+            throw new IllegalStateException("the bbolt file is already finished");
         }
     }
 }

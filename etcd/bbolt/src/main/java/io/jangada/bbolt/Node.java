@@ -22,17 +22,18 @@ record Node(long id, ByteBuffer bytes) {
      */
     static Node of(long id, ByteBuffer bytes) throws BoltDamagedException {
         if (bytes.remaining() < Format.PAGE_HEADER_BYTES) {
-            throw new BoltDamagedException(id, "a node of " + bytes.remaining()
-                    + " bytes, at least " + Format.PAGE_HEADER_BYTES);
+            throw new BoltDamagedException(id, "a tree node has " + bytes.remaining()
+                    + " bytes, but its header alone needs " + Format.PAGE_HEADER_BYTES);
         }
         Node node = new Node(id, bytes);
         if (node.flags() != Format.BRANCH && node.flags() != Format.LEAF) {
-            throw new BoltDamagedException(id, "flags 0x" + Integer.toHexString(node.flags())
-                    + ", neither a branch nor a leaf");
+            throw new BoltDamagedException(id,
+                    "the page is neither a branch nor a leaf: its flags are 0x"
+                            + Integer.toHexString(node.flags()));
         }
         if (elementAt(node.count()) > bytes.limit()) {
-            throw new BoltDamagedException(id, node.count() + " elements in "
-                    + bytes.remaining() + " bytes");
+            throw new BoltDamagedException(id, "the page claims " + node.count()
+                    + " elements, which do not fit into its " + bytes.remaining() + " bytes");
         }
         return node;
     }
@@ -62,7 +63,7 @@ record Node(long id, ByteBuffer bytes) {
     boolean isBucket(int element) throws BoltDamagedException {
         int flags = bytes.getInt(elementAt(element));
         if (flags != 0 && flags != Format.BUCKET_ELEMENT) {
-            throw new BoltDamagedException(id, "element " + element + " with flags 0x"
+            throw new BoltDamagedException(id, "element " + element + " has the unknown flags 0x"
                     + Integer.toHexString(flags));
         }
         return flags == Format.BUCKET_ELEMENT;
@@ -72,8 +73,8 @@ record Node(long id, ByteBuffer bytes) {
     ByteBuffer key(int element) throws BoltDamagedException {
         long keyBytes = unsigned(elementAt(element) + 8);
         if (keyBytes == 0 || keyBytes > Format.KEY_BYTES_MAX) {
-            throw new BoltDamagedException(id, "element " + element + " with a key of " + keyBytes
-                    + " bytes, not in [1, " + Format.KEY_BYTES_MAX + "]");
+            throw new BoltDamagedException(id, "element " + element + " has a key of " + keyBytes
+                    + " bytes, but keys must have between 1 and " + Format.KEY_BYTES_MAX);
         }
         return slice(element, contentAt(element), keyBytes);
     }
@@ -90,9 +91,10 @@ record Node(long id, ByteBuffer bytes) {
 
     private ByteBuffer slice(int element, long at, long length) throws BoltDamagedException {
         if (at < elementAt(count()) || at + length > bytes.limit()) {
-            throw new BoltDamagedException(id, "element " + element + " has [" + at + ", "
-                    + (at + length) + "), not in [" + elementAt(count()) + ", " + bytes.limit()
-                    + ")");
+            throw new BoltDamagedException(id,
+                    "element " + element + " points to bytes [" + at + ", " + (at + length)
+                            + "), outside the page's data at [" + elementAt(count()) + ", "
+                            + bytes.limit() + ")");
         }
         return bytes.slice((int) at, (int) length).asReadOnlyBuffer();
     }

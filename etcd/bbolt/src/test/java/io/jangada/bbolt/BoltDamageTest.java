@@ -103,14 +103,14 @@ class BoltDamageTest {
     void aPageThatIsItsOwnChildIsRefused() throws IOException {
         long branch = pageOf(Format.BRANCH);
         putLong(branch * PAGE + 16 + 8, branch);
-        refuses("page " + branch + ": is used more than once");
+        refuses("page " + branch + ": the page is used more than once");
     }
 
     @Test
     void aPageWithTwoParentsIsRefused() throws IOException {
         long branch = pageOf(Format.BRANCH);
         putLong(branch * PAGE + 16 + Format.ELEMENT_BYTES + 8, LEAF_FIRST);
-        refuses("page 3: is used more than once");
+        refuses("page 3: the page is used more than once");
     }
 
     @Test
@@ -119,26 +119,27 @@ class BoltDamageTest {
         for (long wrong : new long[]{-1, 0, 1, file.size() / PAGE, Long.MAX_VALUE,
             Long.MIN_VALUE}) {
             putLong(branch * PAGE + 16 + 8, wrong);
-            refuses("page " + wrong + ": is named, but not in [2, ");
+            refuses("page " + wrong
+                    + ": the tree refers to this page, but valid page numbers are in [2, ");
         }
     }
 
     @Test
     void overflowBeyondTheFileIsRefused() throws IOException {
         file.write(ByteBuffer.wrap(new byte[]{-1, -1, -1, -1}), LEAF_FIRST * PAGE + 12);
-        refuses("page 3: overflows into 4294967295 pages");
+        refuses("page 3: its 4294967295 overflow pages");
     }
 
     @Test
     void moreElementsThanThePageHoldsAreRefused() throws IOException {
         file.write(ByteBuffer.wrap(new byte[]{-1, -1}), LEAF_FIRST * PAGE + 10);
-        refuses("page 3: 65535 elements in 4096 bytes");
+        refuses("page 3: the page claims 65535 elements, which do not fit into its 4096 bytes");
     }
 
     @Test
     void rowsBeyondThePageAreRefused() throws IOException {
         file.write(ByteBuffer.wrap(new byte[]{-1, -1, -1, -1}), LEAF_FIRST * PAGE + 16 + 12);
-        refuses("page 3: element 0 has [");
+        refuses("page 3: element 0 points to bytes [");
     }
 
     private void refuses(String what) {

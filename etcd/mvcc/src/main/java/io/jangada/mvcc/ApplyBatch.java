@@ -112,7 +112,8 @@ public final class ApplyBatch {
         ChangeId id = HistoryImport.id(position, ChangeId.NONE);
         KeyValue changed = HistoryImport.keyValue(id, keyValue);
         if (id.main() < revision || (id.main() == revision && !isLatest(id, changed.key()))) {
-            throw new MalformedHistoryException(id + " comes after revision " + revision);
+            throw new MalformedHistoryException("the change (" + id
+                    + ") is out of order: the store is already at revision " + revision);
         }
         if (keyValue.isEmpty()) {
             BumpRow.add(id, pending);
@@ -137,7 +138,7 @@ public final class ApplyBatch {
     public void importLease(Lease lease) {
         checkIdle();
         if (lease.id() == 0) {
-            throw new IllegalArgumentException("lease id 0");
+            throw new IllegalArgumentException("the lease ID must not be 0");
         }
         leases += reads().lease(lease.id()).isPresent() ? 0 : 1;
         pending.put(Table.LEASE, Rows.number(lease.id()), lease.encode());
@@ -239,14 +240,15 @@ public final class ApplyBatch {
 
     private void checkLive() {
         if (ended) {
-            throw new IllegalStateException("batch has ended");
+            throw new IllegalStateException("the batch is already committed or closed");
         }
     }
 
     private void checkIdle() {
         checkLive();
         if (open != null) {
-            throw new IllegalStateException("a transaction is open");
+            throw new IllegalStateException(
+                    "a transaction of this batch is still open; finish it first");
         }
     }
 }

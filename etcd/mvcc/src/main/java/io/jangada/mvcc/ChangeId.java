@@ -21,7 +21,8 @@ record ChangeId(long main, long sub, EventType type) {
     ChangeId {
         if (main < 0 || sub < 0 || sub > Integer.MAX_VALUE
                 || (main == 0 && (sub != 0 || type == EventType.PUT))) {
-            throw new IllegalArgumentException("change at " + main + ", " + sub);
+            throw new IllegalArgumentException(
+                    "revision " + main + " with sub-revision " + sub + " is invalid");
         }
     }
 

@@ -98,16 +98,19 @@ public final class HistoryImport implements AutoCloseable {
         boolean isTombstone = revision.size() == REVISION_BYTES + 1
                 && revision.byteAt(REVISION_BYTES) == 't';
         if ((!isPut && !isTombstone) || revision.byteAt(SEPARATOR_AT) != '_') {
-            throw new MalformedHistoryException("a revision of " + revision.size() + " bytes");
+            throw new MalformedHistoryException(
+                    "a revision key of " + revision.size() + " bytes does not have etcd's format");
         }
         long main = Rows.number(revision);
         long sub = Rows.number(revision.substring(SEPARATOR_AT + 1));
         if (main < 1 || sub < 0 || sub > Integer.MAX_VALUE) {
-            throw new MalformedHistoryException("a change at " + main + ", " + sub);
+            throw new MalformedHistoryException(
+                    "revision " + main + " with sub-revision " + sub + " is invalid");
         }
         ChangeId id = new ChangeId(main, sub, isPut ? EventType.PUT : EventType.DELETE);
         if (!last.isBefore(id)) {
-            throw new MalformedHistoryException(id + " comes after " + last);
+            throw new MalformedHistoryException(
+                    "the changes are out of order: (" + id + ") comes after (" + last + ")");
         }
         return id;
     }
@@ -118,19 +121,21 @@ public final class HistoryImport implements AutoCloseable {
         try {
             found = KeyValue.decode(encoded);
         } catch (CorruptStoreException malformed) {
-            throw new MalformedHistoryException(id + " has no key-value", malformed);
+            throw new MalformedHistoryException(
+                    "cannot decode the key-value pair of the change (" + id + ")", malformed);
         }
         if (found.key().isEmpty() && !encoded.isEmpty()) {
-            throw new MalformedHistoryException(id + " has no key");
+            throw new MalformedHistoryException("the change (" + id + ") has no key");
         }
         boolean fits = !id.isPut() || encoded.isEmpty()
                 || (found.modRevision() == id.main() && found.version() >= 1
                         && found.createRevision() >= 1
                         && found.createRevision() <= found.modRevision());
         if (!fits) {
-            throw new MalformedHistoryException(id + " has a key-value of revisions "
-                    + found.createRevision() + " and " + found.modRevision() + ", version "
-                    + found.version());
+            throw new MalformedHistoryException(
+                    "the change (" + id + ") has an inconsistent key-value pair: create revision "
+                            + found.createRevision() + ", mod revision " + found.modRevision()
+                            + ", version " + found.version());
         }
         return id.isPut() ? found : KeyValue.deleted(found.key(), id.main());
     }
@@ -152,7 +157,7 @@ public final class HistoryImport implements AutoCloseable {
     public void lease(Lease lease) {
         checkLive();
         if (lease.id() == 0) {
-            throw new IllegalArgumentException("lease id 0");
+            throw new IllegalArgumentException("the lease ID must not be 0");
         }
         pending.put(Table.LEASE, Rows.number(lease.id()), lease.encode());
         leases++;
@@ -206,9 +211,11 @@ public final class HistoryImport implements AutoCloseable {
         checkLive();
         if (revision < Math.max(1, last.main()) || compactRevision > revision
                 || finishedCompactRevision > compactRevision || finishedCompactRevision < NEVER) {
-            throw new IllegalArgumentException("revision " + revision + " after "
-                    + last.main() + ", compacted at " + compactRevision + ", finished at "
-                    + finishedCompactRevision);
+            throw new IllegalArgumentException(
+                    "cannot finish the import, because its revisions are inconsistent: current revision "
+                            + revision + ", last imported revision " + last.main()
+                            + ", scheduled compaction " + compactRevision + ", finished compaction "
+                            + finishedCompactRevision);
         }
         ended = true;
         flush();
@@ -259,7 +266,7 @@ public final class HistoryImport implements AutoCloseable {
 
     private void checkLive() {
         if (ended) {
-            throw new IllegalStateException("the import has ended");
+            throw new IllegalStateException("the import is already finished or closed");
         }
     }
 }

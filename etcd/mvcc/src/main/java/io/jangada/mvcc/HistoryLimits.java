@@ -16,7 +16,8 @@ public record HistoryLimits(int revisionsMax, long bytesMax) {
     public HistoryLimits {
         if (revisionsMax < 1 || bytesMax < 1) {
             throw new IllegalArgumentException(
-                    "limits below 1: revisions " + revisionsMax + ", bytes " + bytesMax);
+                    "revisionsMax is " + revisionsMax + " and bytesMax is " + bytesMax
+                            + ", both must be at least 1");
         }
     }
 }

@@ -70,7 +70,8 @@ record HistorySlice(long fromRevision, List<RevisionEvents> changes, long nextRe
         Version version = Version.decode(value);
         ChangeId change = version.link().id();
         if (!change.row().equals(row)) {
-            throw new CorruptStoreException("history at " + main + " holds a change " + change);
+            throw new CorruptStoreException("the history record at revision " + main
+                    + " holds the wrong change: " + change);
         }
         return new Event(change.type(), version.keyValue(), version.link().previous());
     }

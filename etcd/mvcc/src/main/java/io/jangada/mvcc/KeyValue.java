@@ -51,7 +51,8 @@ public record KeyValue(ByteString key, long createRevision, long modRevision, lo
             writeTo(out);
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new IllegalStateException("encoding into an array of the right size", impossible);
+            throw new IllegalStateException("internal error: cannot encode a key-value pair",
+                    impossible);
         }
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
@@ -102,7 +103,8 @@ public record KeyValue(ByteString key, long createRevision, long modRevision, lo
                 }
             }
         } catch (IOException malformed) {
-            throw new CorruptStoreException("key-value of " + bytes.size() + " bytes", malformed);
+            throw new CorruptStoreException(
+                    "cannot decode a key-value pair of " + bytes.size() + " bytes", malformed);
         }
         return new KeyValue(key, numbers[CREATE_REVISION], numbers[MOD_REVISION],
                 numbers[VERSION], value, numbers[LEASE]);

@@ -46,7 +46,7 @@ public record Lease(long id, long ttlSeconds) {
             }
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new IllegalStateException("encoding into an array of the right size", impossible);
+            throw new IllegalStateException("internal error: cannot encode a lease", impossible);
         }
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
@@ -79,7 +79,8 @@ public record Lease(long id, long ttlSeconds) {
                 }
             }
         } catch (IOException malformed) {
-            throw new CorruptStoreException("lease of " + bytes.size() + " bytes", malformed);
+            throw new CorruptStoreException(
+                    "cannot decode a lease record of " + bytes.size() + " bytes", malformed);
         }
         return numbers;
     }

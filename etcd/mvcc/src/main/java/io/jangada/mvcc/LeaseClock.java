@@ -43,7 +43,8 @@ public final class LeaseClock {
      */
     public LeaseClock(long retryNanos) {
         if (retryNanos < 1) {
-            throw new IllegalArgumentException("retry after " + retryNanos + " ns");
+            throw new IllegalArgumentException(
+                    "retryNanos is " + retryNanos + ", must be at least 1");
         }
         this.retryNanos = retryNanos;
     }

@@ -23,7 +23,8 @@ record Link(ChangeId id, long changes, ChangeId previous) {
         if (id.isNone() || changes < 1 || previous.isNone() != (changes == 1)
                 || !previous.isBefore(id)) {
             throw new IllegalArgumentException(
-                    "change " + changes + " of a key: " + id + ", before it: " + previous);
+                    "a key's history is inconsistent: change number " + changes + " (" + id
+                            + ") cannot follow the previous change (" + previous + ")");
         }
     }
 

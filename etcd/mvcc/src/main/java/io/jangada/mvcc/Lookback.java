@@ -61,8 +61,9 @@ final class Lookback implements AutoCloseable {
         while (later.previous().main() > revision) {
             Link earlier = version(later.previous()).link();
             if (earlier.changes() != later.changes() - 1) {
-                throw new CorruptStoreException("change " + earlier.changes() + " of a key, "
-                        + earlier.id() + ", comes before change " + later.changes());
+                throw new CorruptStoreException("a key's history is not consecutive: change number "
+                        + earlier.changes() + " (" + earlier.id()
+                        + ") is followed by change number " + later.changes());
             }
             later = earlier;
         }
@@ -129,10 +130,12 @@ final class Lookback implements AutoCloseable {
 
     private static Version checked(ChangeId id, Optional<ByteString> row) {
         Version found = row.map(Version::decode).orElseThrow(
-                () -> new CorruptStoreException("history lacks a change that is named: " + id));
+                () -> new CorruptStoreException(
+                        "a key refers to a change that is missing from the history: " + id));
         if (!found.link().id().equals(id)) {
             throw new CorruptStoreException(
-                    "history holds a change " + found.link().id() + " in the place of " + id);
+                    "the history holds the change (" + found.link().id() + ") where (" + id
+                            + ") was expected");
         }
         return found;
     }

@@ -217,7 +217,8 @@ public final class MvccStore implements AutoCloseable {
 
     private void checkNoBatch() {
         if (batchBase != null) {
-            throw new IllegalStateException("a batch is open");
+            throw new IllegalStateException(
+                    "a write batch is still open; commit or close it first");
         }
     }
 

@@ -214,8 +214,9 @@ public final class ReadView implements AutoCloseable {
             for (; rows.isValid(); rows.next()) {
                 Version version = Version.decode(rows.value());
                 if (!version.link().id().row().equals(rows.key())) {
-                    throw new CorruptStoreException("history holds a change "
-                            + version.link().id() + " in the place of another");
+                    throw new CorruptStoreException(
+                            "a change is stored under the wrong revision in the history: "
+                                    + version.link().id());
                 }
                 visit(bump.takeBefore(rows.key()), visitor);
                 visitor.change(rows.key(), version.content());

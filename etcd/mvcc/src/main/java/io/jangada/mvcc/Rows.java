@@ -48,7 +48,8 @@ final class Rows {
 
     static long historyMain(ByteString row) {
         if (row.size() < HISTORY_KEY_BYTES) {
-            throw new CorruptStoreException("history key of " + row.size() + " bytes");
+            throw new CorruptStoreException(
+                    "the key of a history record is too short: " + row.size() + " bytes");
         }
         return number(row);
     }
@@ -101,7 +102,8 @@ final class Rows {
     static ChangeId milestoneId(ByteString row, ByteString value) {
         EventType type = value.equals(MILESTONE_PUT) ? EventType.PUT : EventType.DELETE;
         if (type == EventType.DELETE && !value.equals(MILESTONE_TOMBSTONE)) {
-            throw new CorruptStoreException("index value of " + value.size() + " bytes");
+            throw new CorruptStoreException(
+                    "a record of the key index has an invalid value of " + value.size() + " bytes");
         }
         int at = row.size() - MILESTONE_BYTES;
         long sub = row.substring(at + Long.BYTES).asReadOnlyByteBuffer().getInt();
@@ -153,7 +155,8 @@ final class Rows {
 
     static long number(ByteString row) {
         if (row.size() < Long.BYTES) {
-            throw new CorruptStoreException("number of " + row.size() + " bytes");
+            throw new CorruptStoreException(
+                    "a stored 64-bit number has only " + row.size() + " bytes");
         }
         long number = 0;
         for (int i = 0; i < Long.BYTES; i++) {

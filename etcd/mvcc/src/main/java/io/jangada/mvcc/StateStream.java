@@ -87,7 +87,9 @@ final class StateStream {
         int magic = in.readInt();
         int version = in.readInt();
         if (magic != MAGIC) {
-            throw new IOException("not a state of the store: magic " + Integer.toHexString(magic));
+            throw new IOException(
+                    "the snapshot is not a snapshot of the key-value store: its magic number is "
+                            + Integer.toHexString(magic));
         }
         if (version != VERSION) {
             throw new IOException("the received state has version " + version
@@ -101,7 +103,8 @@ final class StateStream {
         long count = 0;
         for (int length = in.readInt(); length != 0; length = in.readInt()) {
             if (length < 0 || length > CHUNK_BYTES_MAX) {
-                throw new IOException("chunk of " + length + " bytes, after " + count + " rows");
+                throw new IOException("the snapshot is corrupt: a chunk has an invalid length of "
+                        + length + " bytes, after " + count + " records");
             }
             Batch batch = new Batch();
             count += readRows(verified(in, length, count), batch);
@@ -109,7 +112,8 @@ final class StateStream {
         }
         long expected = ByteBuffer.wrap(verified(in, Long.BYTES, count)).getLong();
         if (expected != count) {
-            throw new IOException("the state has " + count + " rows instead of " + expected);
+            throw new IOException(
+                    "the snapshot is corrupt: it has " + count + " records instead of " + expected);
         }
     }
 
@@ -118,10 +122,13 @@ final class StateStream {
         int expected = in.readInt();
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
-            throw new EOFException("state ends within a chunk, after " + count + " rows");
+            throw new EOFException(
+                    "the snapshot is truncated: it ends in the middle of a chunk, after " + count
+                            + " records");
         }
         if (checksum(bytes) != expected) {
-            throw new IOException("checksum mismatch after " + count + " rows of the state");
+            throw new IOException(
+                    "the snapshot is corrupt: checksum mismatch after " + count + " records");
         }
         return bytes;
     }
@@ -132,15 +139,17 @@ final class StateStream {
         long count = 0;
         for (; rows.hasRemaining(); count++) {
             if (rows.remaining() < ROW_HEADER_BYTES) {
-                throw new IOException("a row is incomplete");
+                throw new IOException("the snapshot is corrupt: a record is incomplete");
             }
             int table = rows.get();
             int keyBytes = rows.getInt();
             int valueBytes = rows.getInt();
             if (table < 0 || table >= tables.size() || keyBytes < 0 || valueBytes < 0
                     || (long) keyBytes + valueBytes > rows.remaining()) {
-                throw new IOException("row of table " + table + " with a key of " + keyBytes
-                        + " and a value of " + valueBytes + " bytes");
+                throw new IOException(
+                        "the snapshot is corrupt: a record has an invalid header (table " + table
+                                + ", key of " + keyBytes + " bytes, value of " + valueBytes
+                                + " bytes)");
             }
             ByteString key = slice(chunk, rows, keyBytes);
             batch.put(tables.get(table), key, slice(chunk, rows, valueBytes));

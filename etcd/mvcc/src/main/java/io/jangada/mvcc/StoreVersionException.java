@@ -9,6 +9,6 @@ public final class StoreVersionException extends RuntimeException {
 
     StoreVersionException(long found, long known) {
         super("the state is stored in format " + found + ", but this program reads format " + known
-                + ": start the version that wrote it");
+                + ": run the Jangada release that wrote it");
     }
 }

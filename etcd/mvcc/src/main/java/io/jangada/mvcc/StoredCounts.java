@@ -69,7 +69,8 @@ final class StoredCounts {
             }
             out.flush();
         } catch (IOException impossible) {
-            throw new IllegalStateException("encoding into memory", impossible);
+            throw new IllegalStateException("internal error: cannot encode the key statistics",
+                    impossible);
         }
         return row.toByteString();
     }

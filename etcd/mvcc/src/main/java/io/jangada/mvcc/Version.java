@@ -47,7 +47,8 @@ record Version(Link link, ByteString content) {
             stored.writeTo(out);
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new IllegalStateException("encoding into an array of the right size", impossible);
+            throw new IllegalStateException("internal error: cannot encode a record of a key",
+                    impossible);
         }
         return UnsafeByteOperations.unsafeWrap(row);
     }
@@ -79,7 +80,8 @@ record Version(Link link, ByteString content) {
                     ^ crc(ByteBuffer.wrap(current, 0, current.length - Integer.BYTES)));
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new IllegalStateException("encoding into an array of the right size", impossible);
+            throw new IllegalStateException("internal error: cannot encode a record of a key",
+                    impossible);
         }
         return UnsafeByteOperations.unsafeWrap(current);
     }
@@ -102,7 +104,8 @@ record Version(Link link, ByteString content) {
                             .of(crc(row.substring(0, in.getTotalBytesRead()).asReadOnlyByteBuffer())
                                     ^ in.readFixed32());
         } catch (IOException | IllegalArgumentException malformed) {
-            throw new CorruptStoreException("version of " + row.size() + " bytes", malformed);
+            throw new CorruptStoreException(
+                    "cannot decode a key's record of " + row.size() + " bytes", malformed);
         }
     }
 
@@ -158,7 +161,8 @@ record Version(Link link, ByteString content) {
             Link link = readLink(in);
             return new Version(link, row.substring(in.getTotalBytesRead()));
         } catch (IOException | IllegalArgumentException malformed) {
-            throw new CorruptStoreException("version of " + row.size() + " bytes", malformed);
+            throw new CorruptStoreException(
+                    "cannot decode a key's record of " + row.size() + " bytes", malformed);
         }
     }
 
@@ -172,7 +176,9 @@ record Version(Link link, ByteString content) {
             at++;
         }
         if (at >= head.size()) {
-            throw new CorruptStoreException("version of " + head.size() + " bytes or more");
+            throw new CorruptStoreException(
+                    "cannot decode the header of a key's record from its first " + head.size()
+                            + " bytes");
         }
         return (head.byteAt(at) & 1) == 0;
     }
@@ -187,7 +193,9 @@ record Version(Link link, ByteString content) {
         try {
             return readLink(head.newCodedInput());
         } catch (IOException | IllegalArgumentException malformed) {
-            throw new CorruptStoreException("version of " + head.size() + " bytes or more",
+            throw new CorruptStoreException(
+                    "cannot decode the header of a key's record from its first " + head.size()
+                            + " bytes",
                     malformed);
         }
     }
@@ -202,7 +210,8 @@ record Version(Link link, ByteString content) {
             return content.size();
         }
         if (content.size() < LENGTH_BYTES) {
-            throw new CorruptStoreException("version of " + content.size() + " bytes");
+            throw new CorruptStoreException(
+                    "cannot decode a key's record of " + content.size() + " bytes");
         }
         return content.substring(1).asReadOnlyByteBuffer().getInt();
     }
@@ -213,7 +222,8 @@ record Version(Link link, ByteString content) {
         ChangeId id = change(main, in.readRawVarint64());
         long back = in.readRawVarint64();
         if (back < 0 || back > main) {
-            throw new IllegalArgumentException(back + " steps back from " + main);
+            throw new IllegalArgumentException("the record at revision " + main
+                    + " has an invalid distance to its previous revision: " + back);
         }
         ChangeId previous = back == 0
                 ? ChangeId.NONE
@@ -248,11 +258,13 @@ record Version(Link link, ByteString content) {
             KeyValue stored = new KeyValue(key, in.readRawVarint64(), link.id().main(),
                     in.readRawVarint64(), ByteString.EMPTY, in.readRawVarint64());
             if (!isOfPut(stored)) {
-                throw new CorruptStoreException(link.id() + " has the numbers of another");
+                throw new CorruptStoreException("the record of the change (" + link.id()
+                        + ") has an invalid create revision or version");
             }
             return Optional.of(stored);
         } catch (IOException malformed) {
-            throw new CorruptStoreException("version of " + content.size() + " bytes", malformed);
+            throw new CorruptStoreException(
+                    "cannot decode a key's record of " + content.size() + " bytes", malformed);
         }
     }
 
@@ -265,7 +277,9 @@ record Version(Link link, ByteString content) {
         KeyValue stored = KeyValue.decode(content);
         if (stored.key().isEmpty() || !(isPut() ? isOfPut(stored) : isOfDeletion(stored))) {
             throw new CorruptStoreException(
-                    link.id() + " holds what changed at " + stored.modRevision());
+                    "the record of the change (" + link.id()
+                            + ") holds a key-value pair that does not match it, with mod revision "
+                            + stored.modRevision());
         }
         return isPut() ? stored : KeyValue.deleted(stored.key(), link.id().main());
     }

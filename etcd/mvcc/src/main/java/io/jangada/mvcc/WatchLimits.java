@@ -33,9 +33,11 @@ public record WatchLimits(HistoryLimits history, int watchersPerStep, int pendin
     public WatchLimits {
         if (watchersPerStep < 1 || pendingEventsMax < 1 || pendingBytesMax < 1
                 || batchBytesMax < 1 || previousBytesMax < 1) {
-            throw new IllegalArgumentException("limits below 1: watchers " + watchersPerStep
-                    + ", events " + pendingEventsMax + ", bytes " + pendingBytesMax + ", "
-                    + batchBytesMax + " and " + previousBytesMax);
+            throw new IllegalArgumentException(
+                    "each watch limit must be at least 1: watchersPerStep is " + watchersPerStep
+                            + ", pendingEventsMax is " + pendingEventsMax + ", pendingBytesMax is "
+                            + pendingBytesMax + ", batchBytesMax is " + batchBytesMax
+                            + ", previousBytesMax is " + previousBytesMax);
         }
     }
 }

@@ -18,7 +18,8 @@ public record WatchRequest(KeyRange range, long startRevision, Set<EventType> su
     public WatchRequest {
         suppressed = Set.copyOf(suppressed);
         if (startRevision < 0) {
-            throw new IllegalArgumentException("start revision " + startRevision);
+            throw new IllegalArgumentException(
+                    "startRevision is " + startRevision + ", must be at least 0");
         }
     }
 

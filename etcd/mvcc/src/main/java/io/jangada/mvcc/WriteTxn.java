@@ -122,7 +122,7 @@ public final class WriteTxn {
     private @Nullable Present write(ByteString key, ByteString value, long leaseId,
             Content wanted) {
         if (key.isEmpty()) {
-            throw new IllegalArgumentException("empty key");
+            throw new IllegalArgumentException("the key must not be empty");
         }
         if (leaseId != 0) {
             requireLease(leaseId);
@@ -223,7 +223,7 @@ public final class WriteTxn {
      */
     public void grantLease(long id, long ttlSeconds, long grantIndex) {
         if (id == 0) {
-            throw new IllegalArgumentException("lease id 0");
+            throw new IllegalArgumentException("the lease ID must not be 0");
         }
         if (reads().lease(id).isPresent()) {
             throw new LeaseExistsException(id);
@@ -293,7 +293,8 @@ public final class WriteTxn {
             }
             delete(reads().present(key, eventBytes < EVENT_BYTES_MAX)
                     .orElseThrow(() -> new CorruptStoreException(
-                            "lease " + Long.toHexString(id) + " names a key that is not there")),
+                            "lease " + Long.toHexString(id)
+                                    + " is attached to a key that does not exist")),
                     deletions);
         }
         changes.add(deletions);
@@ -458,7 +459,7 @@ public final class WriteTxn {
 
     private void checkLive() {
         if (ended) {
-            throw new IllegalStateException("transaction has ended");
+            throw new IllegalStateException("the transaction is already finished");
         }
     }
 }

@@ -69,7 +69,7 @@ public final class EtcdCluster implements AutoCloseable {
         public Builder members(int count) {
             if (count < 1 || count > MEMBERS_MAX) {
                 throw new IllegalArgumentException(
-                        "members: " + count + ", not from 1 to " + MEMBERS_MAX);
+                        "the member count is " + count + ", must be between 1 and " + MEMBERS_MAX);
             }
             members = count;
             return this;
@@ -185,7 +185,8 @@ public final class EtcdCluster implements AutoCloseable {
      */
     public void passLeaseTime(Duration span) {
         if (span.isNegative()) {
-            throw new IllegalArgumentException("leases cannot go back: " + span);
+            throw new IllegalArgumentException(
+                    "the lease time to pass is " + span + ", must not be negative");
         }
         leader().advanceLeases(span);
     }
@@ -236,7 +237,9 @@ public final class EtcdCluster implements AutoCloseable {
             throw new StartException(member + " stopped: "
                     + stopped.getMessage(), stopped);
         } catch (TimeoutException late) {
-            throw new IllegalStateException(member + " does not serve after " + WAIT_MAX,
+            throw new IllegalStateException(
+                    member + " did not become ready within " + WAIT_MAX
+                            + "; check that a majority of the members is running and connected",
                     late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -258,7 +261,8 @@ public final class EtcdCluster implements AutoCloseable {
             }
             LockSupport.parkNanos(LOOK_AGAIN_NANOS);
         }
-        throw new IllegalStateException("no leader after " + WAIT_MAX);
+        throw new IllegalStateException("no leader after " + WAIT_MAX
+                + "; check that a majority of the members is running and connected");
     }
 
     private Optional<EtcdMember> followed() {
@@ -287,7 +291,7 @@ public final class EtcdCluster implements AutoCloseable {
     public void partition(EtcdMember... some) {
         for (EtcdMember one : some) {
             if (!members.contains(one)) {
-                throw new IllegalArgumentException("not of this cluster: " + one);
+                throw new IllegalArgumentException(one + " is not a member of this cluster");
             }
         }
         Set<Long> inside = Arrays.stream(some).map(EtcdMember::id).collect(Collectors.toSet());

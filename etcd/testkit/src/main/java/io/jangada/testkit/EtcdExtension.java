@@ -78,12 +78,13 @@ public final class EtcdExtension
     private EtcdCluster onlyCluster() {
         List<EtcdCluster> running = List.copyOf(own.values());
         if (running.isEmpty()) {
-            throw new IllegalStateException("no test runs: is the field annotated with"
-                    + " @RegisterExtension? For @BeforeAll and @AfterAll, it must be static");
+            throw new IllegalStateException("the cluster is available only while a test is running:"
+                    + " is the field annotated with @RegisterExtension? For @BeforeAll and @AfterAll, it must be static");
         }
         if (running.size() > 1) {
-            throw new IllegalStateException(running.size() + " tests run, each with its own"
-                    + " cluster: call cluster() on the test's thread, and pass the result on");
+            throw new IllegalStateException(running.size()
+                    + " tests are running, each with its own cluster:"
+                    + " call cluster() on the test's thread, and pass the result to other threads");
         }
         return running.getFirst();
     }

@@ -150,7 +150,8 @@ class EtcdClusterTest {
             EtcdMember stranger = other.members().getFirst();
             assertThatThrownBy(() -> ETCD.cluster().partition(stranger))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageStartingWith("not of this cluster: m1 at ");
+                    .hasMessageStartingWith("m1 at ")
+                    .hasMessageEndingWith(" is not a member of this cluster");
         }
     }
 

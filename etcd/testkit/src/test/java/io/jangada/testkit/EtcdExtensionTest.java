@@ -143,7 +143,7 @@ class EtcdExtensionTest {
             BOTH.await(1, TimeUnit.MINUTES);
             see(etcd);
             assertThatThrownBy(CompletableFuture.supplyAsync(etcd::cluster,
-                    Thread.ofPlatform()::start)::join).hasMessageContaining("2 tests run");
+                    Thread.ofPlatform()::start)::join).hasMessageContaining("2 tests are running");
             BOTH.await(1, TimeUnit.MINUTES);
         }
     }

@@ -91,8 +91,8 @@ public final class AdminClient {
         return survey.unanswered().isEmpty()
                 ? new AdminException(Failure.NOT_HERE, "no known host has started group " + group)
                 : new AdminException(Failure.UNREACHABLE,
-                        "no host that answers has started group " + group
-                                + ", but it may be on a host that does not"
+                        "no responding host has started group " + group
+                                + ", but it may be on a host that did not respond"
                                 + silence(survey));
     }
 
@@ -210,7 +210,7 @@ public final class AdminClient {
             throws AdminException, InterruptedException {
         if (!planId.matches("[0-9a-f]{8}")) {
             throw new IllegalArgumentException(
-                    "\"" + planId + "\" is not the ID of a plan, which looks like 89abcdef");
+                    "\"" + planId + "\" is not a valid plan ID; a plan ID looks like 89abcdef");
         }
         return declaration(group).confirm(planId);
     }
@@ -306,7 +306,7 @@ public final class AdminClient {
                 .map(one -> survey.hosts().get(one.status().memberId()));
         if (address.isEmpty()) {
             return new Outcome.Failed(Failure.REFUSED, "group " + group + " has no " + job.whom()
-                    + " among the hosts that answer" + silence(survey));
+                    + " among the hosts that responded" + silence(survey));
         }
         return ask(client, address.get(), group, job.call().apply(left));
     }
@@ -323,7 +323,7 @@ public final class AdminClient {
         // A host that lacks the verb passes on the message of Enum.valueOf.
         return new Outcome.Failed(failure,
                 address + ": " + (why.endsWith("AdminCall.Verb." + call.verb())
-                        ? "the host runs an older release of Jangada, which does not know this call"
+                        ? "the host runs an older release of Jangada, which does not support this call; upgrade the host"
                         : why));
     }
 
@@ -344,7 +344,7 @@ public final class AdminClient {
             return result.apply(new FieldReader(((Outcome.Done) done).value()));
         } catch (RuntimeException malformed) {
             throw new AdminException(Failure.RESULT_LOST,
-                    "a host's answer is malformed: " + malformed.getMessage());
+                    "a host's response is malformed: " + malformed.getMessage());
         }
     }
 }

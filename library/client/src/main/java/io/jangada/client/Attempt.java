@@ -68,7 +68,7 @@ final class Attempt {
         if (opens
                 ? reply.outcome() instanceof Outcome.Done
                 : reply.outcome() instanceof Outcome.Opened) {
-            fail(Failure.UNKNOWN, "the reply does not fit the request");
+            fail(Failure.UNKNOWN, "the host's response has the wrong type for this request");
             return;
         }
         placement = reply.placement();

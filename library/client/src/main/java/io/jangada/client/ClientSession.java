@@ -136,8 +136,9 @@ final class ClientSession {
             Exchange awaited = sent != null ? sent.exchange() : opening;
             return awaited != null
                     ? awaited.obstacle()
-                    : new CallResult.Refused(Refusal.UNAVAILABLE, "the call has waited behind "
-                            + Session.OPEN_MAX + " others of its group");
+                    : new CallResult.Refused(Refusal.UNAVAILABLE,
+                            "the call was not sent, because it was queued behind "
+                                    + Session.OPEN_MAX + " earlier calls to the same group");
         }
 
         @Override

@@ -69,10 +69,11 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
             Attempt attempt = unsent.removeFirst();
             if (attempt.bodyBytes() > welcome.messageBytesMax()) {
                 attempt.fail(Failure.INVALID, "the request has " + attempt.bodyBytes()
-                        + " bytes, more than " + welcome.messageBytesMax());
+                        + " bytes, but the host's messageBytesMax is " + welcome.messageBytesMax());
             } else if (attempt.needsLatestVersion() && welcome.version() < ClientMessage.VERSION) {
                 attempt.fail(Failure.REFUSED,
-                        "the host runs an older release of Jangada, which knows neither administration nor the versions of commands");
+                        "the host runs an older release of Jangada, which supports neither administration nor"
+                                + " versioned commands; upgrade the host");
             } else {
                 sent.put(++requestCount, attempt);
                 Frames.send(channel, attempt.sendAs(requestCount, welcome.version()));
@@ -105,16 +106,20 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
             case ClientMessage.Reply reply -> handleReply(reply);
             case ClientMessage.Working ignored -> {
             }
-            case ClientMessage.Hello ignored -> end(Failure.REJECTED, "the other end is no host");
-            case ClientMessage.Request ignored -> end(Failure.REJECTED, "the other end is no host");
+            case ClientMessage.Hello ignored -> end(Failure.REJECTED,
+                    "the other end is not a Jangada ClientService; check the address");
+            case ClientMessage.Request ignored -> end(Failure.REJECTED,
+                    "the other end is not a Jangada ClientService; check the address");
         }
     }
 
     private void handleWelcome(ClientMessage.Welcome accepted) {
         if (accepted.version() < ClientMessage.VERSION_MIN
                 || accepted.version() > ClientMessage.VERSION) {
-            end(Failure.REJECTED, "the host speaks version " + accepted.version() + ", not "
-                    + ClientMessage.VERSION_MIN + " to " + ClientMessage.VERSION);
+            end(Failure.REJECTED,
+                    "the host uses protocol version " + accepted.version()
+                            + ", but this client supports versions " + ClientMessage.VERSION_MIN
+                            + " to " + ClientMessage.VERSION);
             return;
         }
         welcome = accepted;
@@ -136,7 +141,8 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
             boolean owesAnswer = welcome == null || replyCount < requestCount;
             silentChecks = owesAnswer && !idle.isFirst() ? silentChecks + 1 : 0;
             if (silentChecks > SILENT_CHECKS_MAX) {
-                end(Failure.UNREACHABLE, "the host is silent");
+                end(Failure.UNREACHABLE,
+                        "the host sent nothing within attemptTimeout, so the client disconnected");
             }
         }
     }
@@ -145,7 +151,7 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
     public void channelInactive(ChannelHandlerContext context) {
         end(Failure.UNREACHABLE, welcome != null
                 ? "the connection was closed"
-                : "the host has closed the connection in the handshake; its log says why");
+                : "the host closed the connection during the handshake; see the host's log for the reason");
     }
 
     @Override
@@ -166,7 +172,9 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
                 ? !reason.equals(TlsFailure.CLOSED)
                 : cause instanceof DecoderException;
         if (isMismatch && welcome == null) {
-            end(Failure.REJECTED, isTls ? reason : "the other end speaks another protocol");
+            end(Failure.REJECTED, isTls
+                    ? reason
+                    : "the other end uses a different protocol; check that the address belongs to a ClientService");
         } else {
             end(Failure.UNREACHABLE, reason);
         }

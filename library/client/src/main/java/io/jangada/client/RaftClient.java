@@ -130,7 +130,8 @@ public final class RaftClient implements AutoCloseable {
             Duration within) {
         if (threads.loop().inEventLoop()) {
             throw new IllegalStateException(
-                    "an AdminClient blocks, so a stage of the client's futures must not call it");
+                    "AdminClient methods block, so they must not run in a callback of a RaftClient future;"
+                            + " call them from your own thread");
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         return submit(group, within,
@@ -162,7 +163,8 @@ public final class RaftClient implements AutoCloseable {
         };
         if (!openCalls.maybeTake(group, 1)) {
             future.complete(convert.apply(new CallResult.Refused(Refusal.OVERLOADED,
-                    "the client has reached its limit of " + openCallsMax + " open calls")));
+                    "the client has reached its limit of " + openCallsMax
+                            + " open calls (openCallsMax); retry when some have completed")));
         } else if (!threads
                 .maybeExecute(() -> requests.begin(group, deadlineNanos, factory, ended))) {
             ended.accept(Requests.CLOSED);

@@ -30,7 +30,8 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
         Map<HostPort, String> silent = new LinkedHashMap<>(survey.unanswered());
         silent.keySet().retainAll(seeds);
         if (!silent.isEmpty()) {
-            throw refusal("a silent host may have its data: " + Surveyor.describe(silent));
+            throw refusal(
+                    "a host that did not respond may have its data: " + Surveyor.describe(silent));
         }
         Declaration plan = planOn(founder());
         Set<Long> asked = new TreeSet<>(plan.hosts());
@@ -38,14 +39,14 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
             if (!asked.contains(id)) {
                 Declaration apart = planOn(id);
                 if (!apart.founders().isEmpty()) {
-                    throw refusal("other founders have begun it too: "
+                    throw refusal("a separate set of initial members has also bootstrapped it: "
                             + apart.founders().stream().map(Long::toHexString).toList());
                 }
                 asked.addAll(apart.hosts());
             }
         }
         if (plan.waiting().isEmpty()) {
-            throw refusal("none of its running founders waits because of lost data");
+            throw refusal("none of its running initial members is waiting because of lost data");
         }
         return new PlannedDeclaration(plan, asked);
     }

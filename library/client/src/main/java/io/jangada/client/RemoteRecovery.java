@@ -31,11 +31,12 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
                 .max(Comparator.comparing(RaftStatus::last).thenComparing(one -> !one.stopped())
                         .thenComparing(RaftStatus::memberId, Comparator.reverseOrder()))
                 .orElseThrow(
-                        () -> refusal("has no member with a state among the hosts that answer"));
+                        () -> refusal(
+                                "cannot be recovered, because no responding member has its data"));
         if (best.stopped()) { // After a recovery, a plan of an old member would give that recovery up.
             throw refusal("has stopped on member " + Long.toHexString(best.memberId())
-                    + ", which has the latest log among those that answer: read its problem."
-                    + " Then start the group on all survivors, or name the member to recover on");
+                    + ", which has the latest log among the responding members. Check the problem that this"
+                    + " member reports. Then start the group on all surviving members, or name the member to recover on");
         }
         return plan(best.memberId());
     }
@@ -79,7 +80,8 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
         }
         if (verdict.spareCount().orElse(-1) >= 0) {
             throw refusal(
-                    "cannot be recovered while a majority of its voters runs: if they elect no leader, check their addresses and the network");
+                    "cannot be recovered while a majority of its voters is running:"
+                            + " if they elect no leader, check their addresses and the network");
         }
     }
 
@@ -87,7 +89,7 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
         HostPort address = survey.hosts().get(member);
         return address == null
                 ? new Outcome.Failed(Failure.UNREACHABLE, "member " + Long.toHexString(member)
-                        + " is not among the hosts that answer" + AdminClient.silence(survey))
+                        + " is not among the hosts that responded" + AdminClient.silence(survey))
                 : AdminClient.ask(client, address, group, call);
     }
 

@@ -27,7 +27,7 @@ final class SingleAttempt implements Pending {
 
     @Override
     public CallResult.Refused obstacle() {
-        return new CallResult.Refused(Refusal.UNAVAILABLE, "no answer");
+        return new CallResult.Refused(Refusal.UNAVAILABLE, "the host did not respond");
     }
 
     @Override

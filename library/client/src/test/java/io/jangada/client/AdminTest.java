@@ -86,7 +86,7 @@ class AdminTest {
                 .isInstanceOfSatisfying(AdminException.class,
                         failed -> assertThat(failed.isInDoubt()).isFalse());
         assertThatThrownBy(() -> admin.transferLeadership(1, 9))
-                .hasMessageContaining("9 is no voter");
+                .hasMessageContaining("member 9, because it is not a voter");
         assertThatThrownBy(() -> admin.show(2))
                 .hasMessageContaining("no known host has started group 2");
         for (String name : List.of("../up", "/absolute", "", "backup.part", "x".repeat(129))) {
@@ -167,7 +167,7 @@ class AdminTest {
         assertEachIsDenied(client(authority, "app"), "may not administer");
         assertThat(client(authority, "operator").admin().list().groups()).containsExactly(1L);
         assertThatIllegalArgumentException().isThrownBy(() -> hosts.open(2, it -> it.admin(access)))
-                .withMessageContaining("demands none");
+                .withMessageContaining("does not require them");
     }
 
     private void assertEachIsDenied(RaftClient client, String why) {

@@ -57,7 +57,7 @@ class ClientServiceTest {
         assertRefused(hosts.closing(RaftClient.builder(8, List.of(address)).open()).call(1, ADD),
                 Refusal.REJECTED, "cluster 7, not 8");
         assertRejected(raw().send(new ClientMessage.Hello(3, 4, 7)),
-                "version 1 to 2, the client 3 to 4");
+                "versions 1 to 2, but the client supports 3 to 4");
     }
 
     @Test
@@ -67,11 +67,12 @@ class ClientServiceTest {
         damaged[damaged.length - 1] ^= 1;
 
         assertRejected(raw().send(damaged), "wrong checksum");
-        assertRejected(raw().send(new byte[4]), "no checksum");
-        assertRejected(raw().send(new byte[]{0, 0, 0, 4, 0, 0, 0, 0}), "no known message");
+        assertRejected(raw().send(new byte[4]), "too short to have a checksum");
+        assertRejected(raw().send(new byte[]{0, 0, 0, 4, 0, 0, 0, 0}),
+                "unknown or malformed message");
         assertRejected(raw().send(Bytes.utf8("GET / HTTP/1.1\r\n").toByteArray()),
                 "exceeds 1049600");
-        assertRejected(raw().send(read(NEVER, ADD)), "Request is out of place");
+        assertRejected(raw().send(read(NEVER, ADD)), "unexpected Request message");
         assertThat(applied(hosts.client().call(1, ADD))).isOne();
     }
 
@@ -83,9 +84,9 @@ class ClientServiceTest {
         RaftClient client = hosts.client();
 
         assertRefused(client.call(1, Bytes.wrap(new byte[101])), Refusal.INVALID,
-                "101 bytes, more than 100");
+                "101 bytes, but the host's messageBytesMax is 100");
         assertRefused(client.call(1, Bytes.wrap(new byte[100])), Refusal.INVALID,
-                "133 bytes, more than 120");
+                "133 bytes including its session header, but the group's limit is 120");
         assertThat(client.read(1, Consistency.LINEARIZABLE, Bytes.utf8("101")).join()).asString()
                 .contains("INVALID", "101 bytes");
         assertThat(client.read(1, Consistency.LINEARIZABLE, Bytes.utf8("throw")).join()).asString()
@@ -126,7 +127,7 @@ class ClientServiceTest {
             greedy.send(request);
         }
 
-        assertThat(greedy.reply()).asString().contains("memory for requests");
+        assertThat(greedy.reply()).asString().contains("memory limit for pending requests");
         assertThat(applied(hosts.client().call(1, ADD))).isOne();
     }
 
@@ -207,7 +208,7 @@ class ClientServiceTest {
                 TlsClient.Trust.AUTHORITIES);
 
         assertThatThrownBy(() -> RaftClient.builder(7, List.of()))
-                .hasMessage("the number of seeds is 0, outside 1 to 1024");
+                .hasMessage("the number of seeds is 0, must be between 1 and 1024");
         assertThatThrownBy(() -> hosts.client(taken, it -> it.timeout(Duration.ZERO)))
                 .hasMessageContaining("timeout is PT0S");
         assertThatThrownBy(() -> hosts.client(taken, it -> it.tls(missing)))
@@ -216,7 +217,7 @@ class ClientServiceTest {
                 .hasMessageContaining("cannot listen on " + taken);
         assertThatThrownBy(
                 () -> other.service().serve(group.node(), group.counter(), query -> query))
-                .hasMessageContaining("another host");
+                .hasMessageContaining("a different RaftHost");
     }
 
     @Test

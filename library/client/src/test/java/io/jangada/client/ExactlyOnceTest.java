@@ -102,7 +102,7 @@ class ExactlyOnceTest {
         assertThat(client.call(1, ADD, Duration.ofMillis(1)).join())
                 .isInstanceOf(CallResult.Unknown.class);
         assertRefused(client.call(3, ADD, Duration.ofMillis(1)), Refusal.UNAVAILABLE,
-                "has not answered");
+                "did not respond");
         client.close();
 
         assertThat(sent.join()).isInstanceOf(CallResult.Unknown.class);

@@ -52,7 +52,8 @@ class ServiceTlsTest {
         assertRefused(call(address, other, app), Refusal.REJECTED, "certificate is not accepted");
         assertRefused(call(new HostPort("localhost", address.port()), ours, app), Refusal.REJECTED,
                 "localhost");
-        assertRefused(hosts.client(address, it -> it).call(1, ADD), Refusal.REJECTED, "speaks TLS");
+        assertRefused(hosts.client(address, it -> it).call(1, ADD), Refusal.REJECTED,
+                "requires TLS");
         assertRefused(call(hosts.open(2, it -> it).service().address(), ours, app),
                 Refusal.REJECTED, "does not speak TLS");
         assertThat(applied(call(address, ours, app))).isOne();

@@ -20,7 +20,7 @@ public record HostPort(String host, int port) {
             throw new IllegalArgumentException("host is empty");
         }
         if (port < 0 || port > 65_535) {
-            throw new IllegalArgumentException("port " + port + " is not in [0, 65535]");
+            throw new IllegalArgumentException("port " + port + " must be between 0 and 65535");
         }
     }
 

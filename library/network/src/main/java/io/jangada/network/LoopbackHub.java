@@ -51,7 +51,8 @@ public final class LoopbackHub {
      */
     public synchronized Network join(long member, Executor executor) {
         if (member == 0 || members.containsKey(member)) {
-            throw new IllegalArgumentException("member id " + member + " is 0 or in use");
+            throw new IllegalArgumentException(
+                    "member ID " + member + " cannot join: the ID must not be 0 or already in use");
         }
         var network = new LoopbackNetwork(this, member, executor);
         members.put(member, network);

@@ -53,7 +53,8 @@ final class LoopbackNetwork implements Network {
     public void start(NetworkListener listener) {
         synchronized (this) {
             if (this.listener != null || closed) {
-                throw new IllegalStateException("started or closed before");
+                throw new IllegalStateException(
+                        "cannot start the network: it was already started or closed");
             }
             this.listener = listener;
         }
@@ -102,7 +103,8 @@ final class LoopbackNetwork implements Network {
     public void sendNote(long peer, Bytes note) {
         if (note.size() > NOTE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a note of " + note.size() + " bytes, above " + NOTE_BYTES_MAX);
+                    "a control message of " + note.size() + " bytes exceeds the limit of "
+                            + NOTE_BYTES_MAX + " bytes");
         }
         if (isConnected(peer)) {
             hub.carry(member, peer, Optional.empty(), recipient -> recipient.hear(member, note),
@@ -181,7 +183,8 @@ final class LoopbackNetwork implements Network {
             long position = sink.position();
             while (position < source.totalBytes()) {
                 if (hub.reach(from, member) == null) {
-                    throw new IOException("the link is cut");
+                    throw new IOException(
+                            "the snapshot transfer failed, because the peer is no longer reachable");
                 }
                 int size = (int) Math.min(PART_BYTES, source.totalBytes() - position);
                 ByteBuffer part = ByteBuffer.allocate(size);
@@ -225,7 +228,8 @@ final class LoopbackNetwork implements Network {
         try {
             return MessageCodec.decode(bytes.flip());
         } catch (MalformedMessageException e) {
-            throw new IllegalArgumentException("a message that no peer would take: " + message, e);
+            throw new IllegalArgumentException("cannot send a malformed Raft message: " + message,
+                    e);
         }
     }
 
@@ -237,7 +241,8 @@ final class LoopbackNetwork implements Network {
     @Override
     public synchronized void updatePeer(PeerAddress peer) {
         if (peer.id() == member) {
-            throw new IllegalArgumentException("member " + member + " is no peer of itself");
+            throw new IllegalArgumentException(
+                    "member " + member + " cannot be added as its own peer");
         }
         removed.remove(peer.id());
     }

@@ -13,11 +13,11 @@ public record PeerAddress(long id, List<HostPort> addresses) {
     public PeerAddress {
         addresses = List.copyOf(addresses);
         if (id == 0) {
-            throw new IllegalArgumentException("member id 0 means nobody");
+            throw new IllegalArgumentException("the member ID must not be 0");
         }
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException(
-                    "no address for member " + Long.toHexString(id));
+                    "member " + Long.toHexString(id) + " needs at least one address");
         }
     }
 }

@@ -138,7 +138,7 @@ final class Follower implements Role {
         long commit = raft.committedBy(message);
         if (commit > raft.log().lastIndex()) {
             return raft.malformed(message,
-                    "heartbeat commits entries that were never acknowledged");
+                    "the heartbeat's commit index is beyond the end of this member's log");
         }
         raft.log().commitTo(commit);
         raft.outbox().send(new Message.HeartbeatResponse(raft.id(), message.from(), raft.term(),
@@ -160,7 +160,7 @@ final class Follower implements Role {
                 acknowledge(message.from(), raft.log().committed());
             }
             case MALFORMED -> {
-                return raft.malformed(message, "snapshot with an impossible configuration");
+                return raft.malformed(message, "the snapshot has an invalid configuration");
             }
         }
         return StepOutcome.ACCEPTED;

@@ -129,7 +129,8 @@ final class Leader implements Role {
             return raft.progressMissing(message.from());
         }
         if (message.index() > raft.log().lastIndex()) {
-            return raft.malformed(message, "acknowledges entries that do not exist");
+            return raft.malformed(message,
+                    "the follower acknowledged entries beyond the end of the leader's log");
         }
         progress.setRecentActive(true);
         boolean probeAnswered = progress.match() == message.index()
@@ -221,7 +222,8 @@ final class Leader implements Role {
             return raft.progressMissing(message.from());
         }
         if (message.readPosition() > reads.taken()) {
-            return raft.malformed(message, "confirms reads that were never taken");
+            return raft.malformed(message,
+                    "the follower confirmed a read that the leader never started");
         }
         progress.setRecentActive(true);
         progress.resume();
@@ -358,16 +360,19 @@ final class Leader implements Role {
 
     @Override
     public StepOutcome handleAppend(Message.AppendRequest message) {
-        return raft.malformed(message, "two leaders in one term");
+        return raft.malformed(message,
+                "two leaders in one term: the sender claims to lead this member's term");
     }
 
     @Override
     public StepOutcome handleHeartbeat(Message.Heartbeat message) {
-        return raft.malformed(message, "two leaders in one term");
+        return raft.malformed(message,
+                "two leaders in one term: the sender claims to lead this member's term");
     }
 
     @Override
     public StepOutcome handleSnapshot(Message.InstallSnapshot message) {
-        return raft.malformed(message, "two leaders in one term");
+        return raft.malformed(message,
+                "two leaders in one term: the sender claims to lead this member's term");
     }
 }

@@ -111,7 +111,9 @@ final class MembershipChanges {
                     raft.config().maxInflightBytes()).change(change);
         } catch (ConfChangeException impossible) {
             throw new IllegalArgumentException(
-                    impossible.getMessage() + ": " + change + " at " + from.config(), impossible);
+                    impossible.getMessage() + ": cannot apply the change " + change
+                            + " to the configuration " + from.config(),
+                    impossible);
         }
     }
 
@@ -178,7 +180,7 @@ final class MembershipChanges {
             case ProposeOutcome.Appended ignored -> raft.tracer()
                     .leavingJoint(raft.tracker().config());
             case ProposeOutcome.Forwarded ignored -> throw new InvariantViolation(
-                    "a leader forwards a proposal: " + raft.id());
+                    "member " + raft.id() + " forwarded a proposal although it is the leader");
             case ProposeOutcome.Dropped ignored -> raft.tracer()
                     .leavingJointDropped(raft.tracker().config());
         }
@@ -230,6 +232,6 @@ final class MembershipChanges {
      */
     void start(ConfState confState) {
         switchTo(restored(confState, raft.log().lastIndex()).orElseThrow(
-                () -> new InvariantViolation("impossible configuration in storage: " + confState)));
+                () -> new InvariantViolation("the stored configuration is invalid: " + confState)));
     }
 }

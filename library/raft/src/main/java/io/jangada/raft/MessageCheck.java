@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks of messages that do not depend on the member's state. Pure functions. */
 final class MessageCheck {
-    private static final String OUT_OF_RANGE = "number out of range";
+    private static final String OUT_OF_RANGE = "a term, index or read position in the message is out of range";
 
     /** No log reaches this number, and the sum of two such numbers does not overflow. */
     private static final long NUMBER_MAX = Long.MAX_VALUE / 4;
@@ -30,16 +30,16 @@ final class MessageCheck {
     /** The flaw of {@code message} for the member {@code self}; null if it has none. */
     static @Nullable String flaw(Message message, long self) {
         if (message.from() == 0) {
-            return "no sender";
+            return "the message has no sender ID";
         }
         if (message.to() != self && message.to() != 0) {
-            return "addressed to another member";
+            return "the message is addressed to a different member";
         }
         if (isOutOfRange(message.term())) {
             return OUT_OF_RANGE;
         }
         if (message.from() == self && !maySayToItself(message)) {
-            return "from this member itself";
+            return "the message names this member as its sender";
         }
         if (message instanceof Message.Ballot ballot && id(ballot.committed()) != null) {
             return OUT_OF_RANGE;
@@ -69,7 +69,7 @@ final class MessageCheck {
 
     private static @Nullable String body(Message message) {
         return switch (message) {
-            case Message.Propose m -> m.entries().isEmpty() ? "proposal without entries" : null;
+            case Message.Propose m -> m.entries().isEmpty() ? "the proposal has no entries" : null;
             case Message.AppendRequest m -> isOutOfRange(m.commit()) ? OUT_OF_RANGE : entries(m);
             case Message.AppendResponse m -> number(m.index());
             case Message.AppendReject m -> isOutOfRange(m.index()) ? OUT_OF_RANGE : id(m.hint());
@@ -103,11 +103,11 @@ final class MessageCheck {
 
     private static @Nullable String snapshot(Message.InstallSnapshot message) {
         if (message.snapshot().isEmpty()) {
-            return "empty snapshot";
+            return "the snapshot is empty";
         }
         ConfState confState = message.snapshot().confState();
         return confState.voters().isEmpty()
-                ? "snapshot without voters"
+                ? "the snapshot has no voters"
                 : id(message.snapshot().id());
     }
 
@@ -121,10 +121,10 @@ final class MessageCheck {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             if (entry.index() != message.previous().index() + 1 + i) {
-                return "entries not consecutive";
+                return "the entries do not have consecutive indexes";
             }
             if (entry.term() < term || entry.term() > message.term()) {
-                return "entry of a term out of order";
+                return "an entry's term is below the previous entry's term, or above the message's term";
             }
             term = entry.term();
         }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 import io.jangada.raft.model.Invariant;
-
 import io.jangada.raft.model.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,9 @@ final class Outbox {
 
     /** Queues a message that may leave at once. */
     void send(Message message) {
-        Invariant.check(message.to() != self, "message to itself would overtake storage", self,
+        Invariant.check(message.to() != self,
+                "a member sent a message to itself without waiting for storage (member, term)",
+                self,
                 message.term());
         immediate.add(message);
     }

@@ -79,7 +79,8 @@ final class Raft {
         HardState saved = initial.hardState();
         if (!saved.isEmpty()) {
             Invariant.check(log.committed() <= saved.commit() && saved.commit() <= log.lastIndex(),
-                    "saved commit index out of the log", saved.commit(), log.lastIndex());
+                    "the saved commit index is outside the log (commit index, last index)",
+                    saved.commit(), log.lastIndex());
             log.commitTo(saved.commit());
             term = saved.term();
             vote = saved.vote();
@@ -216,7 +217,8 @@ final class Raft {
 
     /** The term, vote, timer and progress do not change, because a pre-vote promises nothing. */
     void becomePreCandidate() {
-        Invariant.check(roleName() != RoleName.LEADER, "a leader campaigns", id(), term);
+        Invariant.check(roleName() != RoleName.LEADER,
+                "a leader tried to start an election (member, term)", id(), term);
         tracker.resetVotes();
         setLeader(0);
         role = new Candidate(this, VoteKind.PRE_VOTE);
@@ -224,7 +226,8 @@ final class Raft {
     }
 
     void becomeCandidate() {
-        Invariant.check(roleName() != RoleName.LEADER, "a leader campaigns", id(), term);
+        Invariant.check(roleName() != RoleName.LEADER,
+                "a leader tried to start an election (member, term)", id(), term);
         reset(term + 1);
         vote = id();
         role = new Candidate(this, VoteKind.VOTE);
@@ -236,7 +239,9 @@ final class Raft {
      * are too (thesis 6.4).
      */
     void becomeLeader() {
-        Invariant.check(roleName() == RoleName.CANDIDATE, "only a candidate can win", id(), term);
+        Invariant.check(roleName() == RoleName.CANDIDATE,
+                "a member tried to become leader without being a candidate (member, term)", id(),
+                term);
         reset(term);
         var leading = new Leader(this);
         role = leading;
@@ -248,7 +253,8 @@ final class Raft {
         }
         boolean appended = leading.proposals().append(List.of(
                 Entry.proposed(EntryType.NORMAL, Bytes.EMPTY)));
-        Invariant.check(appended, "a leader's first entry was refused", id(), term);
+        Invariant.check(appended, "a new leader could not append its first entry (member, term)",
+                id(), term);
         tracer().becameLeader(term);
         replicator.broadcastAppend(Replicator.Empty.SEND);
     }

@@ -97,7 +97,7 @@ public record RaftConfig(
         Objects.requireNonNull(random, "random");
         Objects.requireNonNull(tracer, "tracer");
         Objects.requireNonNull(readOnly, "readOnly");
-        require(id != 0 && id != -1 && id != -2, "id", id, "neither 0 nor -1 nor -2");
+        require(id != 0 && id != -1 && id != -2, "id", id, "a value other than 0, -1 and -2");
         atLeast(1, heartbeatTicks, "heartbeatTicks");
         require(electionTimeoutTicks > heartbeatTicks
                 && electionTimeoutTicks <= ELECTION_TIMEOUT_TICKS_MAX,
@@ -105,7 +105,7 @@ public record RaftConfig(
                         + heartbeatTicks + " and at most " + ELECTION_TIMEOUT_TICKS_MAX);
         require(campaignDelayTicks >= 0 && campaignDelayTicks <= ELECTION_TIMEOUT_TICKS_MAX,
                 "campaignDelayTicks", campaignDelayTicks,
-                "in 0 to " + ELECTION_TIMEOUT_TICKS_MAX);
+                "between 0 and " + ELECTION_TIMEOUT_TICKS_MAX);
         atLeast(0, appliedIndex, "appliedIndex");
         atLeast(0, maxMessageBytes, "maxMessageBytes");
         atLeast(0, maxCommittedBytes, "maxCommittedBytes");
@@ -117,11 +117,11 @@ public record RaftConfig(
                 "0 or at least maxMessageBytes " + maxMessageBytes);
         atLeast(1, pendingReadsMax, "pendingReadsMax");
         if (readOnly == ReadOnlyMode.LEASE && !checkQuorum) {
-            throw new InvalidConfigException("checkQuorum", "false", "true with readOnly LEASE");
+            throw new InvalidConfigException("checkQuorum", "false", "true when readOnly is LEASE");
         }
         atLeast(0, leasePromiseNanos, "leasePromiseNanos");
         require(leaseDriftPercent >= 0 && leaseDriftPercent <= 99, "leaseDriftPercent",
-                leaseDriftPercent, "in 0 to 99");
+                leaseDriftPercent, "between 0 and 99");
         maxCommittedBytes = maxCommittedBytes == 0 ? maxMessageBytes : maxCommittedBytes;
     }
 

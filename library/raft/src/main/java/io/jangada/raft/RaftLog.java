@@ -78,7 +78,9 @@ final class RaftLog {
     EntryId last() {
         long last = lastIndex();
         long term = term(last);
-        Invariant.check(term != UNKNOWN_TERM, "the last entry has no term", last, committed);
+        Invariant.check(term != UNKNOWN_TERM,
+                "the term of the last log entry is unknown (last index, commit index)", last,
+                committed);
         return new EntryId(term, last);
     }
 
@@ -124,7 +126,8 @@ final class RaftLog {
             return;
         }
         long before = entries.getFirst().index() - 1;
-        Invariant.check(before >= committed, "append would replace a committed entry", before,
+        Invariant.check(before >= committed,
+                "an append would replace a committed entry (previous index, commit index)", before,
                 committed);
         unstable.truncateAndAppend(entries);
         tracer.appended(entries.getLast().id());
@@ -183,7 +186,9 @@ final class RaftLog {
     void commitTo(long index) {
         if (committed < index) {
             long last = lastIndex();
-            Invariant.check(index <= last, "committed beyond the last entry", index, last);
+            Invariant.check(index <= last,
+                    "the commit index is beyond the last entry (commit index, last index)", index,
+                    last);
             committed = index;
             tracer.committed(index);
         }
@@ -207,7 +212,9 @@ final class RaftLog {
      * @param bytes the size of those entries that this log had issued for applying
      */
     void appliedTo(long index, long bytes) {
-        Invariant.check(applied <= index && index <= committed, "applied out of range", index,
+        Invariant.check(applied <= index && index <= committed,
+                "the applied index would decrease or pass the commit index (applied index, commit index)",
+                index,
                 committed);
         applied = index;
         applying = Math.max(applying, index);
@@ -219,7 +226,8 @@ final class RaftLog {
      * Notes that the entries up to {@code index}, of {@code bytes}, have been issued for applying.
      */
     void acceptApplying(long index, long bytes, boolean allowUnstable) {
-        Invariant.check(index <= committed, "applying beyond committed", index, committed);
+        Invariant.check(index <= committed,
+                "an uncommitted entry would be applied (index, commit index)", index, committed);
         applying = index;
         applyingBytes += bytes;
         // If the limit has cut the issued entries short, it counts as reached, even if a few bytes
@@ -240,8 +248,8 @@ final class RaftLog {
             return slice(applying + 1, appliable(allowUnstable) + 1,
                     applyingBytesMax - applyingBytes);
         } catch (CompactedException ignored) {
-            throw new InvariantViolation("an entry was compacted before it was applied: "
-                    + (applying + 1));
+            throw new InvariantViolation(
+                    "log entry " + (applying + 1) + " was compacted before it was applied");
         }
     }
 
@@ -290,7 +298,8 @@ final class RaftLog {
         try {
             return slice(from, committed + 1, applyingBytesMax);
         } catch (CompactedException ignored) {
-            throw new InvariantViolation("an entry was compacted before it was applied: " + from);
+            throw new InvariantViolation(
+                    "log entry " + from + " was compacted before it was applied");
         }
     }
 
@@ -304,7 +313,8 @@ final class RaftLog {
         if (from < firstIndex()) {
             throw new CompactedException();
         }
-        Invariant.check(from <= to && to <= lastIndex() + 1, "slice out of the log", from, to);
+        Invariant.check(from <= to && to <= lastIndex() + 1,
+                "the requested range of entries is outside the log (from, to)", from, to);
         if (from == to) {
             return List.of();
         }

@@ -62,11 +62,13 @@ public final class RawNode {
      */
     public void bootstrap(List<Peer> peers) {
         if (peers.isEmpty()) {
-            throw new IllegalArgumentException("peers are 0, must be at least 1");
+            throw new IllegalArgumentException(
+                    "the list of peers is empty; bootstrap needs at least one");
         }
         if (raft.log().lastIndex() != 0) {
             throw new IllegalStateException(
-                    "storage is not empty, its last index is " + raft.log().lastIndex());
+                    "cannot bootstrap: storage is not empty, its last index is "
+                            + raft.log().lastIndex());
         }
         previousHard = HardState.EMPTY;
         raft.becomeFollower(1, 0);
@@ -104,7 +106,7 @@ public final class RawNode {
      */
     public ProposeOutcome propose(List<Bytes> data) {
         if (data.isEmpty()) {
-            throw new IllegalArgumentException("proposals are 0, must be at least 1");
+            throw new IllegalArgumentException("the list of proposals is empty; pass at least one");
         }
         return raft.propose(proposal(entries(data)));
     }
@@ -153,7 +155,7 @@ public final class RawNode {
      */
     public StepOutcome step(Message message) {
         if (MessageCheck.isOwnResponse(message, raft.id())) {
-            return raft.malformed(message, "from this member itself");
+            return raft.malformed(message, "the message names this member as its sender");
         }
         return stepChecked(message);
     }
@@ -305,7 +307,8 @@ public final class RawNode {
      */
     public Ready ready() {
         if (awaitsAdvance) {
-            throw new IllegalStateException("the last Ready was not advanced");
+            throw new IllegalStateException(
+                    "the last Ready was not advanced: call advance() before the next ready()");
         }
         SoftState soft = softChanged() ? softState() : null;
         HardState hard = hardChanged() ? raft.hardState() : HardState.EMPTY;
@@ -386,7 +389,8 @@ public final class RawNode {
      */
     public void advance() {
         if (async) {
-            throw new IllegalStateException("advance with asynchronous storage writes");
+            throw new IllegalStateException(
+                    "advance() must not be called with asynchronous storage writes");
         }
         awaitsAdvance = false;
         for (int i = 0; i < selfOnAdvance.size(); i++) {
@@ -481,7 +485,7 @@ public final class RawNode {
      */
     public void setRandomizedElectionTimeoutTicks(int ticks) {
         if (ticks < 1) {
-            throw new IllegalArgumentException("ticks are " + ticks + ", must be at least 1");
+            throw new IllegalArgumentException("ticks is " + ticks + ", must be at least 1");
         }
         raft.election().setRandomizedTimeoutTicks(ticks);
     }

@@ -115,7 +115,8 @@ final class Replicator {
             tracer.snapshotNotAvailable(peer);
             return false;
         }
-        Invariant.check(!snapshot.isEmpty(), "no snapshot although the log is compacted",
+        Invariant.check(!snapshot.isEmpty(),
+                "the log is compacted, but storage has no snapshot (first index, follower's next index)",
                 raft.log().firstIndex(), progress.next());
         tracer.snapshotSent(raft.log().firstIndex(), raft.log().committed(), snapshot.id(), peer,
                 progress);

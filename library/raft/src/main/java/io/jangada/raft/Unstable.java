@@ -159,7 +159,9 @@ final class Unstable {
             remove((int) (from - offset), entries.size());
             offsetInProgress = Math.min(offsetInProgress, from);
         }
-        Invariant.check(from == offset + entries.size(), "gap in the unstable log", from, offset);
+        Invariant.check(from == offset + entries.size(),
+                "an append would leave a gap in the unstable log (appended index, first unstable index)",
+                from, offset);
         entries.ensureCapacity(entries.size() + added.size());
         for (int i = 0; i < added.size(); i++) { // addAll would first copy an immutable list.
             entries.add(added.get(i));
@@ -193,7 +195,8 @@ final class Unstable {
 
     /** The entries in [from, to), limited to {@code bytesMax}, but at least one. */
     List<Entry> slice(long from, long to, long bytesMax) {
-        Invariant.check(from >= offset && to <= offset + entries.size(), "outside the unstable log",
+        Invariant.check(from >= offset && to <= offset + entries.size(),
+                "the requested range of entries is outside the unstable log (from, to)",
                 from, to);
         return EntrySlices.slice(entries, (int) (from - offset), (int) (to - offset), bytesMax);
     }

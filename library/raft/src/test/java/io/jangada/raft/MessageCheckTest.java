@@ -36,16 +36,18 @@ class MessageCheckTest {
 
     @Test
     void flawsAreNamed() {
-        flawed("no sender", new Message.Heartbeat(0, 1, 1, 0, 0));
-        flawed("addressed to another member", new Message.Heartbeat(2, 3, 1, 0, 0));
-        flawed("from this member itself", new Message.Heartbeat(1, 1, 1, 0, 0),
+        flawed("the message has no sender ID", new Message.Heartbeat(0, 1, 1, 0, 0));
+        flawed("the message is addressed to a different member",
+                new Message.Heartbeat(2, 3, 1, 0, 0));
+        flawed("the message names this member as its sender", new Message.Heartbeat(1, 1, 1, 0, 0),
                 new Message.VoteRequest(1, 1, 1, EntryId.ZERO, false));
-        flawed("proposal without entries", new Message.Propose(2, 1, List.of()));
-        flawed("empty snapshot", new Message.InstallSnapshot(2, 1, 1, Snapshot.EMPTY));
-        flawed("snapshot without voters", snapshot(new EntryId(1, 1), ConfState.EMPTY));
-        flawed("entries not consecutive", append(1, EntryId.ZERO, entry(1, 2)),
+        flawed("the proposal has no entries", new Message.Propose(2, 1, List.of()));
+        flawed("the snapshot is empty", new Message.InstallSnapshot(2, 1, 1, Snapshot.EMPTY));
+        flawed("the snapshot has no voters", snapshot(new EntryId(1, 1), ConfState.EMPTY));
+        flawed("the entries do not have consecutive indexes", append(1, EntryId.ZERO, entry(1, 2)),
                 append(1, EntryId.ZERO, entry(1, 1), entry(1, 3)));
-        flawed("entry of a term out of order", append(1, EntryId.ZERO, entry(2, 1)),
+        flawed("an entry's term is below the previous entry's term, or above the message's term",
+                append(1, EntryId.ZERO, entry(2, 1)),
                 append(3, new EntryId(2, 1), entry(1, 2)),
                 append(3, EntryId.ZERO, entry(2, 1), entry(1, 2)));
     }
@@ -53,7 +55,8 @@ class MessageCheckTest {
     @Test
     void numbersHaveBounds() {
         for (long bad : new long[]{-1, NUMBER_MAX + 1, Long.MIN_VALUE, Long.MAX_VALUE}) {
-            flawed("number out of range", new Message.TimeoutNow(2, 1, bad),
+            flawed("a term, index or read position in the message is out of range",
+                    new Message.TimeoutNow(2, 1, bad),
                     new Message.AppendResponse(2, 1, 1, bad),
                     new Message.AppendReject(2, 1, 1, bad, EntryId.ZERO),
                     new Message.HeartbeatResponse(2, 1, 1, bad),

@@ -250,7 +250,7 @@ class TracerTest {
                 "ignoredSnapshot 6 1/6",
                 "snapshotWithoutMember 1/9",
                 "ignoredSnapshot 6 1/9",
-                "malformedDropped InstallSnapshot snapshot with an impossible configuration");
+                "malformedDropped InstallSnapshot the snapshot has an invalid configuration");
     }
 
     @Test

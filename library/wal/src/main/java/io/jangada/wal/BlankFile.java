@@ -53,7 +53,9 @@ final class BlankFile {
 
     /** Hands over the file, which must be filled. */
     DiskFile take() {
-        Invariant.check(isFilled(), "a new segment is not blank to its end", filledBytes, bytes);
+        Invariant.check(isFilled(),
+                "a new log segment was used before it was fully preallocated (allocated bytes, size)",
+                filledBytes, bytes);
         return file;
     }
 

@@ -82,6 +82,6 @@ final class EntryReader {
     private WalCorruptException damaged(SegmentReader reader, long offset, long index) {
         return new WalCorruptException(reader.path(), offset,
                 "entry " + index + " of group " + group
-                        + " cannot be read back: a record has changed since it was written");
+                        + " cannot be read back: a record no longer matches what was written");
     }
 }

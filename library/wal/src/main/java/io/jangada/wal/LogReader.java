@@ -64,7 +64,7 @@ final class LogReader implements Closeable {
 
     ActiveSegment active() {
         if (active == null) {
-            throw new IllegalStateException("no log in " + directory);
+            throw new IllegalStateException("no write-ahead log was found in " + directory);
         }
         return active;
     }

@@ -48,7 +48,8 @@ final class SegmentDraft implements Closeable {
         ByteBuffer sealed = batch.seal(format, end, nextBatch);
         int bytes = sealed.remaining();
         Invariant.check(end + bytes <= segment.header().fileBytes(),
-                "a batch does not fit into its new segment", end + bytes,
+                "a batch does not fit into its new log segment (needed bytes, segment size)",
+                end + bytes,
                 segment.header().fileBytes());
         file.write(sealed, end);
         end += bytes;

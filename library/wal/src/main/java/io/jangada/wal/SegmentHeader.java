@@ -69,7 +69,8 @@ record SegmentHeader(int version, WalIdentity identity, long sequence, long prev
             throws IOException {
         ByteBuffer source = ByteBuffer.allocate(BYTES);
         if (file.read(source, 0) < BYTES || source.getLong(0) != MAGIC) {
-            throw new WalCorruptException(path, 0, "a segment's first bytes were expected");
+            throw new WalCorruptException(path, 0,
+                    "the file does not start with a log segment header");
         }
         if (source.getInt(CRC_AT) != checksum(source)) {
             throw new WalCorruptException(path, CRC_AT, "the header's checksum does not match");
@@ -87,7 +88,8 @@ record SegmentHeader(int version, WalIdentity identity, long sequence, long prev
                 source.getLong(), source.getLong(), source.getLong());
         if (header.sequence() != sequence) {
             throw new WalCorruptException(path, FIELDS_AT,
-                    "segment " + sequence + " was expected, found " + header.sequence());
+                    "the header has segment number " + header.sequence() + ", but " + sequence
+                            + " was expected");
         }
         if (file.bytes() != header.fileBytes()) {
             throw new WalCorruptException(path, Math.min(file.bytes(), header.fileBytes()),

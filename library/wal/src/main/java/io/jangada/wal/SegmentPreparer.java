@@ -123,7 +123,9 @@ final class SegmentPreparer {
                 unneeded.removeFirst();
             }
         } catch (DiskFullException noRoom) {
-            LOGGER.log(Level.DEBUG, "no room to delete a segment, trying again later", noRoom);
+            LOGGER.log(Level.DEBUG,
+                    "cannot delete an old log segment because the disk is full; retrying later",
+                    noRoom);
         }
     }
 
@@ -143,7 +145,7 @@ final class SegmentPreparer {
      */
     void checkRemoved() throws IOException {
         if (removed.isCompletedExceptionally()) {
-            throw new IOException("a segment cannot be removed", removed.exceptionNow());
+            throw new IOException("cannot delete an old log segment", removed.exceptionNow());
         }
     }
 
@@ -284,8 +286,9 @@ final class SegmentPreparer {
             disk.delete(path);
             disk.delete(directory.resolve(SPARE));
         } catch (DiskFullException noRoom) {
-            LOGGER.log(Level.DEBUG, "no room to delete temporary files, the next start deletes "
-                    + "them", noRoom);
+            LOGGER.log(Level.DEBUG,
+                    "cannot delete temporary log files because the disk is full; the next start deletes them",
+                    noRoom);
         }
     }
 
@@ -324,7 +327,8 @@ final class SegmentPreparer {
         disk.delete(path);
         if (disk.freeBytes(directory) < bytes) {
             // This leaves the remaining space to other users of the disk.
-            throw new DiskFullException("no room for " + bytes + " bytes in " + directory);
+            throw new DiskFullException("not enough free space for a log segment of " + bytes
+                    + " bytes in " + directory);
         }
         try {
             return fillTo(new BlankFile(disk.create(path), bytes), bytes, stepBytes);

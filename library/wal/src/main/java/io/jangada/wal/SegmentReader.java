@@ -62,7 +62,7 @@ final class SegmentReader {
         file.read(window.clear(), offset);
         window.flip();
         if (window.remaining() < count) {
-            throw new WalCorruptException(path, offset, "the file ends early");
+            throw new WalCorruptException(path, offset, "the file is shorter than expected");
         }
     }
 

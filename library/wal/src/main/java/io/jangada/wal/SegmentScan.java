@@ -98,8 +98,8 @@ final class SegmentScan {
         }
         if (at != next.previousEnd() || nextBatch != next.firstBatch()) {
             throw corrupt(at,
-                    "by the next segment's header, this one ends at byte " + next.previousEnd()
-                            + " before batch " + next.firstBatch());
+                    "this segment should end at byte " + next.previousEnd() + ", before batch "
+                            + next.firstBatch() + ", according to the next segment's header");
         }
     }
 
@@ -138,13 +138,14 @@ final class SegmentScan {
         while (true) {
             long bodyAt = position + RecordFormat.HEADER_BYTES;
             if (bodyAt > reader.bytes()) {
-                return new Batch.Damaged(position, bodyAt, "the file ends within a record");
+                return new Batch.Damaged(position, bodyAt,
+                        "the file ends in the middle of a record");
             }
             int i = reader.load(position, RecordFormat.HEADER_BYTES);
             ByteBuffer window = reader.window();
             if (!format.headerIsValid(window, i, position)) {
                 return new Batch.Damaged(position, bodyAt,
-                        "a record of batch " + nextBatch + " was expected");
+                        "a record header of batch " + nextBatch + " is missing or invalid");
             }
             checkHeader(window, i, position);
             byte type = window.get(i + RecordFormat.TYPE_AT);
@@ -181,18 +182,19 @@ final class SegmentScan {
         byte type = window.get(i + RecordFormat.TYPE_AT);
         if (batch != nextBatch) {
             throw corrupt(position,
-                    "a record of batch " + nextBatch + " was expected, this is of " + batch);
+                    "a record belongs to batch " + batch + ", but batch " + nextBatch
+                            + " was expected");
         }
         if (type < RecordFormat.ENTRY || type > RecordFormat.RESET) {
-            throw corrupt(position, "a record of unknown type " + type);
+            throw corrupt(position, "a record has the unknown type " + type);
         }
         if (bodyBytes < 0 || bodyBytes > recordBytesMax) {
-            throw corrupt(position, "a record of " + bodyBytes + " bytes, above the limit of "
-                    + recordBytesMax);
+            throw corrupt(position, "a record has a length of " + bodyBytes
+                    + " bytes, but the limit is " + recordBytesMax);
         }
         if (position + BatchBuffer.recordBytes(bodyBytes) > reader.bytes()) {
             throw corrupt(position,
-                    "a record of " + bodyBytes + " bytes does not fit into the file");
+                    "a record of " + bodyBytes + " bytes extends beyond the end of the file");
         }
     }
 
@@ -200,8 +202,8 @@ final class SegmentScan {
             throws WalCorruptException {
         if (window.getLong(i + RecordFormat.INDEX_AT) != start
                 || window.getLong(i + RecordFormat.GROUP_AT) != records) {
-            throw corrupt(position, "the end of batch " + nextBatch + " does not match its "
-                    + records + " records from byte " + start + " on");
+            throw corrupt(position, "the end marker of batch " + nextBatch + " does not match its "
+                    + records + " records, which start at byte " + start);
         }
     }
 
@@ -241,8 +243,9 @@ final class SegmentScan {
             long batch = window.getLong(i + RecordFormat.BATCH_AT);
             if (isPlausible(batch) && format.headerIsValid(window, i, scanned)) {
                 if (batch > nextBatch) {
-                    throw corrupt(damaged.from(), damaged.found() + ", and batch " + batch
-                            + " was written after it, at byte " + scanned);
+                    throw corrupt(damaged.from(),
+                            damaged.found() + "; this is not a torn write, because batch " + batch
+                                    + " was written after it, at byte " + scanned);
                 }
                 if (window.get(i + RecordFormat.TYPE_AT) == RecordFormat.COMMIT) {
                     commitAt = scanned;

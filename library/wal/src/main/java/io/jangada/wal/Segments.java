@@ -226,7 +226,7 @@ final class Segments {
             active.file().write(batch, active.end());
             active.file().force();
         } catch (DiskFullException e) {
-            throw new WalFullException("no room for the log in " + directory, e);
+            throw new WalFullException("not enough free space to write the log in " + directory, e);
         } catch (IOException e) {
             throw failed("writing to " + active.path() + " at byte " + active.end(), e);
         }
@@ -263,8 +263,8 @@ final class Segments {
                     throw notCopied;
                 }
                 LOGGER.log(Level.WARNING,
-                        "old entries not rewritten, the log keeps their segments: "
-                                + notCopied.getMessage());
+                        "old entries not rewritten to a new log segment, so their old segments stay on disk;"
+                                + " check the disk and its free space: " + notCopied.getMessage());
                 if (notCopied instanceof DiskFullException) {
                     planner.lackedRoom();
                 } else {
@@ -273,9 +273,10 @@ final class Segments {
                 beginSegment(Rewrite.NONE, buffer);
             }
         } catch (DiskFullException e) {
-            throw new WalFullException("no room for the next segment in " + directory, e);
+            throw new WalFullException(
+                    "not enough free space for the next log segment in " + directory, e);
         } catch (IOException e) {
-            throw failed("beginning a segment in " + directory, e);
+            throw failed("creating a log segment in " + directory, e);
         }
     }
 
@@ -314,7 +315,9 @@ final class Segments {
 
     void checkAlive() throws WalFailedException {
         if (failure != null) {
-            throw new WalFailedException("the log in " + directory + " has failed before", failure);
+            throw new WalFailedException("the log in " + directory
+                    + " is unusable after an earlier failure; check the disk and restart the member",
+                    failure);
         }
         if (closed) {
             throw new IllegalStateException("the log in " + directory + " is closed");
@@ -329,6 +332,6 @@ final class Segments {
     private WalFailedException failed(String attempt, IOException cause) {
         fail(cause);
         return new WalFailedException(attempt + " failed: " + cause.getMessage()
-                + "; the member must stop and recover from its disk", cause);
+                + "; the member must stop. Check the disk before you restart it", cause);
     }
 }

@@ -92,8 +92,8 @@ public final class SlotFile implements Closeable {
      */
     public void write(Bytes next) throws IOException {
         if (next.size() > slots.contentBytesMax()) {
-            throw new IllegalArgumentException("a record of " + next.size() + " bytes, above the "
-                    + slots.contentBytesMax() + " of a slot");
+            throw new IllegalArgumentException("cannot write a record of " + next.size()
+                    + " bytes to " + path + ": the limit is " + slots.contentBytesMax() + " bytes");
         }
         Slots.Slot slot = new Slots.Slot(newest == null ? 1 : newest.writes() + 1, next);
         try {

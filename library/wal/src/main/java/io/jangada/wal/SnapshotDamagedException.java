@@ -9,6 +9,6 @@ public final class SnapshotDamagedException extends IOException {
     private static final long serialVersionUID = 1;
 
     SnapshotDamagedException(Path file, long offset, String found) {
-        super("snapshot file " + file + " is damaged at byte " + offset + ": " + found);
+        super("snapshot file " + file + " is corrupt at byte " + offset + ": " + found);
     }
 }

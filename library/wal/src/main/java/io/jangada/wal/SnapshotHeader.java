@@ -28,7 +28,8 @@ record SnapshotHeader(WalIdentity writer, long group, EntryId id, ConfState conf
         int bytes = FIXED_BYTES + ConfStateCodec.bytes(confState);
         if (bytes > BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "membership of " + bytes + " bytes, above " + BYTES_MAX);
+                    "the membership is too large: the snapshot header would have " + bytes
+                            + " bytes, but the limit is " + BYTES_MAX);
         }
         ByteBuffer target = ByteBuffer.allocate(bytes);
         target.putLong(MAGIC).putInt(VERSION).putInt(bytes).putInt(0);
@@ -61,7 +62,8 @@ record SnapshotHeader(WalIdentity writer, long group, EntryId id, ConfState conf
     private static int size(ByteBuffer fixed, Path path) throws SnapshotDamagedException {
         int bytes = fixed.getInt(12);
         if (bytes < FIXED_BYTES || bytes > BYTES_MAX) {
-            throw new SnapshotDamagedException(path, 12, "a header of " + bytes + " bytes");
+            throw new SnapshotDamagedException(path, 12,
+                    "the header has an invalid length of " + bytes + " bytes");
         }
         return bytes;
     }
@@ -73,7 +75,7 @@ record SnapshotHeader(WalIdentity writer, long group, EntryId id, ConfState conf
         int bytes = size(fixed, path);
         ByteBuffer whole = ByteBuffer.allocate(bytes);
         if (file.read(whole, 0) < bytes) {
-            throw new SnapshotDamagedException(path, file.bytes(), "the header is cut off");
+            throw new SnapshotDamagedException(path, file.bytes(), "the header is truncated");
         }
         whole.flip();
         if (!isIntact(whole)) {
@@ -87,7 +89,7 @@ record SnapshotHeader(WalIdentity writer, long group, EntryId id, ConfState conf
         EntryId id = new EntryId(whole.getLong(), whole.getLong());
         ConfState confState = ConfStateCodec.decode(whole).orElseThrow(
                 () -> new SnapshotDamagedException(path, FIXED_BYTES,
-                        "the membership is invalid"));
+                        "the membership in the header is invalid"));
         return new SnapshotHeader(writer, group, id, confState);
     }
 

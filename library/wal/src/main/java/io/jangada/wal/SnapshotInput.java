@@ -106,7 +106,7 @@ final class SnapshotInput extends InputStream {
         read(head.clear().limit(SnapshotChunks.HEAD_BYTES));
         int size = head.getInt(0);
         if (size != SnapshotChunks.END && (size <= 0 || size > SnapshotChunks.CHUNK_BYTES)) {
-            throw damaged("a chunk of " + size + " bytes");
+            throw damaged("a chunk has an invalid length of " + size + " bytes");
         }
         return size;
     }
@@ -131,11 +131,11 @@ final class SnapshotInput extends InputStream {
     private void readTrailer() throws IOException {
         read(head.clear());
         if (!head.flip().equals(SnapshotChunks.trailer(headerChecksum, chunks, dataBytes))) {
-            throw damaged("the end does not match the " + chunks + " chunks before it");
+            throw damaged("the trailer does not match the " + chunks + " chunks before it");
         }
         at += SnapshotChunks.TRAILER_BYTES;
         if (file.bytes() != at) {
-            throw damaged("there are bytes after the end");
+            throw damaged("the file has extra bytes after its trailer");
         }
         ended = true;
     }
@@ -143,7 +143,7 @@ final class SnapshotInput extends InputStream {
     private void read(ByteBuffer target) throws IOException {
         int wanted = target.remaining();
         if (file.read(target, at) < wanted) {
-            throw damaged("the file is cut off");
+            throw damaged("the file is truncated");
         }
     }
 

@@ -72,8 +72,8 @@ public final class SnapshotReceiver implements AutoCloseable {
             store.checkOwner(header, temporary.path());
             if (header.group() != group || !header.id().equals(id)) {
                 throw new SnapshotDamagedException(temporary.path(), 0,
-                        "it has the state of group " + header.group() + " at " + header.id()
-                                + " instead of group " + group + " at " + id);
+                        "it holds the state of group " + header.group() + " at entry " + header.id()
+                                + ", but group " + group + " at entry " + id + " was expected");
             }
             SnapshotFile file = store.commitReceived(temporary, header, whole.contentId());
             good = true;

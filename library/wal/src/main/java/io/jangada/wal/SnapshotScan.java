@@ -62,7 +62,7 @@ final class SnapshotScan {
         ByteBuffer rest = source.duplicate();
         while (rest.hasRemaining()) {
             if (part == Part.END) {
-                throw damaged("there are bytes after the end");
+                throw damaged("the file has extra bytes after its trailer");
             }
             int count = Math.min(rest.remaining(), held.remaining());
             held.put(rest.slice(rest.position(), count));
@@ -80,7 +80,7 @@ final class SnapshotScan {
             case CHUNK_HEAD -> chunkHead();
             case CHUNK -> chunk();
             case TRAILER -> trailer();
-            case END -> throw damaged("there are bytes after the end");
+            case END -> throw damaged("the file has extra bytes after its trailer");
         }
     }
 
@@ -113,7 +113,7 @@ final class SnapshotScan {
             return;
         }
         if (size <= 0 || size > SnapshotChunks.CHUNK_BYTES) {
-            throw damaged("a chunk of " + size + " bytes");
+            throw damaged("a chunk has an invalid length of " + size + " bytes");
         }
         int checksum = held.getInt(Integer.BYTES);
         expect(Part.CHUNK, SnapshotChunks.HEAD_BYTES + size);
@@ -140,7 +140,7 @@ final class SnapshotScan {
         ByteBuffer expected = SnapshotChunks.trailer(headerChecksum, chunks, dataBytes)
                 .position(SnapshotChunks.HEAD_BYTES);
         if (!held.duplicate().flip().position(SnapshotChunks.HEAD_BYTES).equals(expected)) {
-            throw damaged("the end does not match the " + chunks + " chunks before it");
+            throw damaged("the trailer does not match the " + chunks + " chunks before it");
         }
         part = Part.END;
     }

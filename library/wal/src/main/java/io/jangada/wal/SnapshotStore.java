@@ -66,7 +66,8 @@ public final class SnapshotStore implements AutoCloseable {
             int retainCount)
             throws IOException {
         if (retainCount < 1) {
-            throw new IllegalArgumentException("retainCount is " + retainCount + ", below 1");
+            throw new IllegalArgumentException(
+                    "retainCount is " + retainCount + ", must be at least 1");
         }
         SnapshotStore store = new SnapshotStore(disk, directory, identity, retainCount);
         disk.createDirectories(directory);
@@ -260,7 +261,7 @@ public final class SnapshotStore implements AutoCloseable {
 
     void checkOpen() throws InterruptedIOException {
         if (closed) {
-            throw new InterruptedIOException("the snapshots are closed");
+            throw new InterruptedIOException("the snapshot store is closed");
         }
     }
 
@@ -317,12 +318,16 @@ public final class SnapshotStore implements AutoCloseable {
             throws SnapshotDamagedException {
         if (!path.endsWith(stem(header.group(), header.id()) + SUFFIX)) {
             throw new SnapshotDamagedException(path, 0,
-                    "its name does not say group " + header.group() + " at " + header.id());
+                    "the file name does not match the header, which has group " + header.group()
+                            + " at entry " + header.id());
         }
     }
 
     private void setAside(Path path, SnapshotDamagedException damaged) throws IOException {
-        LOGGER.log(Level.WARNING, "snapshot set aside file={0}{1} reason={2}", path, BROKEN_SUFFIX,
+        LOGGER.log(Level.WARNING,
+                "a corrupt snapshot is set aside and will not be used; check the disk"
+                        + " file={0}{1} reason={2}",
+                path, BROKEN_SUFFIX,
                 damaged.getMessage());
         disk.rename(path, path.resolveSibling(path.getFileName() + BROKEN_SUFFIX));
         disk.syncDirectory(directory);
@@ -338,7 +343,8 @@ public final class SnapshotStore implements AutoCloseable {
                 deleteUnlessHeld(files.get(i));
             }
         } catch (IOException e) {
-            LOGGER.log(Level.WARNING, "older snapshots not deleted: " + e);
+            LOGGER.log(Level.WARNING,
+                    "cannot delete older snapshot files; retrying after the next snapshot: " + e);
         }
     }
 

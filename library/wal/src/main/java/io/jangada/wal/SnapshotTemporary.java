@@ -60,7 +60,8 @@ final class SnapshotTemporary {
     /* A later fsync could succeed although the bytes are lost (law 5). */
     private void checkNoForceFailed() throws IOException {
         if (hasForceFailed) {
-            throw new IOException("an earlier fsync of " + path + " has failed");
+            throw new IOException("cannot complete the snapshot file " + path
+                    + ", because an earlier fsync of it failed");
         }
     }
 
@@ -99,14 +100,15 @@ final class SnapshotTemporary {
 
     void checkOpen() {
         if (ended) {
-            throw new IllegalStateException("already committed or aborted: " + path);
+            throw new IllegalStateException(
+                    "the snapshot file " + path + " was already committed or aborted");
         }
     }
 
     private static Path parent(Path path) {
         Path parent = path.getParent();
         if (parent == null) {
-            throw new IllegalArgumentException("no directory in " + path);
+            throw new IllegalArgumentException("the path " + path + " has no parent directory");
         }
         return parent;
     }

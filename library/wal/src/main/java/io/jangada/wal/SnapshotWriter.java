@@ -93,8 +93,8 @@ public final class SnapshotWriter extends OutputStream {
     private void endChunk() throws IOException {
         store.checkOpen();
         if (reserveBytes > 0 && store.freeBytes() < reserveBytes) {
-            throw new DiskFullException("no room for a snapshot beyond " + dataBytes + " bytes: "
-                    + reserveBytes + " are left for the log");
+            throw new DiskFullException("not enough free space to continue the snapshot after "
+                    + dataBytes + " bytes: " + reserveBytes + " bytes must stay free for the log");
         }
         int size = chunk.position() - SnapshotChunks.HEAD_BYTES;
         ByteBuffer data = chunk.duplicate().flip().position(SnapshotChunks.HEAD_BYTES);

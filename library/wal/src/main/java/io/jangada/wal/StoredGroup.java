@@ -203,12 +203,12 @@ public final class StoredGroup {
                     + "and group " + group + " needs entries up to " + purgedTo + " from it");
         }
         if (!entries.isEmpty() && entries.first() != mark.index() + 1) {
-            throw new WalCorruptException(last, end, "group " + group + " lacks entries "
+            throw new WalCorruptException(last, end, "group " + group + " is missing entries "
                     + (mark.index() + 1) + " to " + (entries.first() - 1));
         }
         if (hardState.commit() > lastIndex()) {
-            throw new WalCorruptException(last, end, "group " + group + " had committed "
-                    + hardState.commit() + ", but its log ends at " + lastIndex());
+            throw new WalCorruptException(last, end, "group " + group + " had committed index "
+                    + hardState.commit() + ", but its log ends at index " + lastIndex());
         }
     }
 }

@@ -169,7 +169,8 @@ public final class Wal implements Closeable {
      */
     public void limit(long closedBytesMax, SpaceListener listener) {
         if (closedBytesMax < 0) {
-            throw new IllegalArgumentException("closedBytesMax is " + closedBytesMax + ", below 0");
+            throw new IllegalArgumentException(
+                    "closedBytesMax is " + closedBytesMax + ", must be at least 0");
         }
         segments.planner().limit(closedBytesMax, requireNonNull(listener, "listener"));
     }
@@ -377,8 +378,8 @@ public final class Wal implements Closeable {
     private void checkRecordBytes(int bodyBytes) {
         if (bodyBytes > config.recordBytesMax()) {
             throw new IllegalArgumentException(
-                    "a record of " + bodyBytes + " bytes, above the limit of "
-                            + config.recordBytesMax());
+                    "a log record of " + bodyBytes + " bytes exceeds the limit of "
+                            + config.recordBytesMax() + " bytes (recordBytesMax)");
         }
     }
 

@@ -33,7 +33,7 @@ public record WalConfig(long segmentBytes, int recordBytesMax, int batchBytesMax
     private static void check(String name, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(
-                    name + " is " + value + ", not in [" + min + ", " + max + "]");
+                    name + " is " + value + ", must be between " + min + " and " + max);
         }
     }
 

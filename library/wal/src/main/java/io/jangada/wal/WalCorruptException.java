@@ -15,7 +15,7 @@ public final class WalCorruptException extends WalException {
     private final long offset;
 
     WalCorruptException(Path file, long offset, String found) {
-        super("log file " + file + " is damaged at byte " + offset + ": " + found);
+        super("log file " + file + " is corrupt at byte " + offset + ": " + found);
         this.file = file;
         this.offset = offset;
     }

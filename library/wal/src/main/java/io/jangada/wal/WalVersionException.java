@@ -12,6 +12,6 @@ public final class WalVersionException extends WalException {
 
     WalVersionException(Path file, int expected, int found) {
         super("file " + file + " has format version " + found + ", but this program reads version "
-                + expected + ": start the version that wrote it");
+                + expected + ": run the Jangada release that wrote the file");
     }
 }

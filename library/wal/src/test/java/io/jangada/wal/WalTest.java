@@ -176,16 +176,20 @@ class WalTest {
             wal.force();
 
             assertThatThrownBy(() -> wal.append(1, HardState.EMPTY, entries(3, 7, 7, 1)))
-                    .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("from 7 on");
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("from index 7:");
             assertThatThrownBy(() -> wal.append(1, HardState.EMPTY, entries(3, 3, 3, 1)))
                     .isInstanceOf(IllegalArgumentException.class);
             assertThatThrownBy(
                     () -> wal.append(1, HardState.EMPTY, List.of(entry(3, 6, 1), entry(3, 8, 1))))
-                    .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("entry 8");
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("got index 8");
             assertThatThrownBy(() -> wal.append(1, new HardState(3, 2, 6), List.of()))
-                    .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("commit 6");
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("commit index 6");
             assertThatThrownBy(() -> wal.mark(1, mark(3, 2)))
-                    .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("mark at 2");
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("snapshot at index 2");
             long before = disk.operations();
             wal.force();
             assertThat(disk.operations()).isEqualTo(before);
@@ -216,7 +220,7 @@ class WalTest {
         assertThatThrownBy(
                 () -> Wal.open(disk, DIRECTORY, new WalConfig(4096, 4999, 1 << 20), IDENTITY))
                 .isInstanceOf(WalCorruptException.class)
-                .hasMessageContaining("above the limit of 4999");
+                .hasMessageContaining("but the limit is 4999");
     }
 
     @Test
@@ -309,7 +313,7 @@ class WalTest {
 
         assertThatThrownBy(wal::force).isInstanceOf(WalFailedException.class);
         assertThatThrownBy(wal::force).isInstanceOf(WalFailedException.class)
-                .hasMessageContaining("has failed before");
+                .hasMessageContaining("after an earlier failure");
         wal.close();
         assertThat(open(disk).groups()).isEmpty();
     }

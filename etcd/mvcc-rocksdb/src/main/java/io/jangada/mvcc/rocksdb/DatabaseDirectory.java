@@ -121,7 +121,7 @@ final class DatabaseDirectory {
         }
         if (names.stream().anyMatch(name -> OF_A_DATABASE.matcher(name).matches())) {
             throw new NoSuchFileException(directory.resolve(CURRENT).toString(), null,
-                    "the file is missing, which names the newest MANIFEST there");
+                    "the file is missing, and RocksDB needs it to find the database's MANIFEST");
         }
         return true;
     }
@@ -156,7 +156,8 @@ final class DatabaseDirectory {
                 : tables;
         known.forEach(table -> present.remove(text(table.getName())));
         if (!present.isEmpty()) {
-            throw new RocksDBException("a later version has made the tables " + present);
+            throw new RocksDBException("the database has the unknown tables " + present
+                    + ", which a later version created: run the Jangada release that wrote it");
         }
         Batch meta = new Batch();
         List<ColumnFamilyHandle> handles = new ArrayList<>();

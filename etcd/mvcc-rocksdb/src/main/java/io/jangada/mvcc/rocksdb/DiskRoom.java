@@ -199,8 +199,8 @@ final class DiskRoom {
         waiting++;
         if (waiting == 1) {
             LOGGER.log(Level.WARNING,
-                    "no room for the state on the disk, this member applies nothing until there is: "
-                            + noRoom.getMessage());
+                    "no room for the state on the disk: this member cannot apply entries until you"
+                            + " free some disk space: " + noRoom.getMessage());
             listener.full(true);
         }
     }
@@ -208,7 +208,8 @@ final class DiskRoom {
     private synchronized void end() {
         waiting--;
         if (waiting == 0) {
-            LOGGER.log(Level.INFO, "the disk has room for the state again");
+            LOGGER.log(Level.INFO,
+                    "this member is no longer waiting for free disk space to apply entries");
             listener.full(false);
         }
     }

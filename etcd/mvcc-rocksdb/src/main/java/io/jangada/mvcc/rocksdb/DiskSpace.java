@@ -75,7 +75,7 @@ final class DiskSpace implements DiskRoom.Space {
             Files.deleteIfExists(file);
         } catch (IOException left) {
             System.getLogger(RocksBackend.class.getName()).log(System.Logger.Level.DEBUG,
-                    "left behind: " + file, left);
+                    "cannot delete the unneeded file " + file, left);
         }
     }
 }

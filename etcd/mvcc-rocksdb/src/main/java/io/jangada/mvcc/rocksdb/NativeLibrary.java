@@ -214,7 +214,7 @@ final class NativeLibrary {
                         .getPosixFilePermissions(folder, LinkOption.NOFOLLOW_LINKS)
                         .equals(OURS_ALONE));
         if (!isOurs) {
-            throw new IOException(folder + " is not a folder that only this user can access");
+            throw new IOException(folder + " must be a directory that only this user can access");
         }
     }
 

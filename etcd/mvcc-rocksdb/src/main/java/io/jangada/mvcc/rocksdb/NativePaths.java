@@ -29,7 +29,7 @@ final class NativePaths {
         int highest = path.codePoints().max().orElse(0);
         if (Character.isSupplementaryCodePoint(highest)) {
             throw refusal(path, highest,
-                    "none beyond U+FFFF: use another path, such as a symbolic link to the directory");
+                    "no characters beyond U+FFFF: use a different path, such as a symbolic link to the directory");
         }
         if (highest > ASCII_MAX && !encoding.equals(StandardCharsets.UTF_8)) {
             throw refusal(path, highest, "only ASCII while the locale's encoding is " + encoding

@@ -312,7 +312,7 @@ public final class RocksBackend implements Backend {
             WriteBatch encoded = nativeBatch.fill(batch);
             room.await(encoded.getDataSize(), () -> database.write(writeOptions, encoded));
         } catch (RocksDBException failed) {
-            throw failure("write of " + batch.bytes() + " bytes", failed);
+            throw failure("cannot write " + batch.bytes() + " bytes to the database", failed);
         } finally {
             nativeBatch.clear();
         }
@@ -334,7 +334,7 @@ public final class RocksBackend implements Backend {
             room.await(batch.getDataSize(), () -> database.write(writeOptions, batch));
             refreshSizes();
         } catch (RocksDBException failed) {
-            throw failure("clear", failed);
+            throw failure("cannot clear the database", failed);
         } finally {
             release();
         }
@@ -368,7 +368,7 @@ public final class RocksBackend implements Backend {
             unflushedBytes.addAndGet(-flushingBytes);
             refreshSizes();
         } catch (RocksDBException failed) {
-            throw failure("flush", failed);
+            throw failure("cannot flush the database", failed);
         } finally {
             release();
         }
@@ -417,7 +417,7 @@ public final class RocksBackend implements Backend {
             refreshSizes();
         } catch (RocksDBException failed) {
             if (!closed) { // Closing interrupts the merge.
-                throw failure("defragment", failed);
+                throw failure("cannot defragment the database", failed);
             }
         } finally {
             release();
@@ -458,7 +458,7 @@ public final class RocksBackend implements Backend {
             sizeBytes = files + buffers;
             sizeInUseBytes = live + buffers;
         } catch (RocksDBException failed) {
-            throw failure("sizes", failed);
+            throw failure("cannot measure the database's size", failed);
         }
     }
 

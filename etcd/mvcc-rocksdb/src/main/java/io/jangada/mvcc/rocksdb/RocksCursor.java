@@ -128,7 +128,7 @@ final class RocksCursor implements Cursor {
         try {
             iterator.status();
         } catch (RocksDBException failed) {
-            throw backend.failure("scan", failed);
+            throw backend.failure("cannot scan the database", failed);
         }
     }
 }

@@ -52,8 +52,8 @@ record RocksFailures(Path directory, Consumer<CorruptBackendException> corrupt) 
                 ? isDamage(told.getStatus())
                 : failed instanceof NoSuchFileException;
         return isDamage
-                ? new CorruptBackendException("open " + name, failed)
-                : new BackendException("open " + name, failed);
+                ? new CorruptBackendException("cannot open " + name, failed)
+                : new BackendException("cannot open " + name, failed);
     }
 
     /** Whether the disk has failed or refused an operation. */
@@ -68,7 +68,9 @@ record RocksFailures(Path directory, Consumer<CorruptBackendException> corrupt) 
      */
     private static String notThere() {
         try (FileInputStream file = new FileInputStream("")) {
-            throw new IllegalStateException("a file without a name: " + file);
+            throw new IllegalStateException(
+                    "internal error: opening a file with an empty name unexpectedly succeeded: "
+                            + file);
         } catch (IOException expected) {
             String said = String.valueOf(expected.getMessage());
             int from = said.indexOf('(') + 1;

@@ -24,10 +24,11 @@ public record RocksLimits(long blockCacheBytes, long writeBuffersBytes, int open
     public RocksLimits {
         if (blockCacheBytes < 1 << 20 || writeBuffersBytes < 1 << 20 || openFilesMax < 16
                 || backgroundThreads < 1 || sizeStepBytes < 1) {
-            throw new IllegalArgumentException("limits too low: cache " + blockCacheBytes
-                    + " bytes, write buffers " + writeBuffersBytes + " bytes, files "
-                    + openFilesMax + ", threads " + backgroundThreads + ", size each "
-                    + sizeStepBytes + " bytes");
+            throw new IllegalArgumentException("a RocksDB limit is too low: blockCacheBytes is "
+                    + blockCacheBytes + " (minimum 1 MiB), writeBuffersBytes is "
+                    + writeBuffersBytes + " (minimum 1 MiB), openFilesMax is " + openFilesMax
+                    + " (minimum 16), backgroundThreads is " + backgroundThreads
+                    + " (minimum 1), sizeStepBytes is " + sizeStepBytes + " (minimum 1)");
         }
     }
 

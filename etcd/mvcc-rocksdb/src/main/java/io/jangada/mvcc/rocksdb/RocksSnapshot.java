@@ -53,7 +53,7 @@ final class RocksSnapshot implements BackendSnapshot {
             if (failed.getStatus() != null && failed.getStatus().getCode() == Code.Incomplete) {
                 throw new NotInMemoryException();
             }
-            throw backend.failure("read of " + table, failed);
+            throw backend.failure("cannot read the database table " + table, failed);
         }
     }
 
@@ -83,7 +83,7 @@ final class RocksSnapshot implements BackendSnapshot {
                     Collections.nCopies(keys.size(), backend.family(table)),
                     keys.stream().map(ByteString::toByteArray).toList());
         } catch (RocksDBException failed) {
-            throw backend.failure("read of " + table, failed);
+            throw backend.failure("cannot read the database table " + table, failed);
         }
     }
 

@@ -83,7 +83,7 @@ final class NativeLibraryTest {
         Files.setPosixFilePermissions(unpacked, PosixFilePermissions.fromString("rwxrwxrwx"));
         assertThatThrownBy(() -> NativeLibrary.unpacked(url(), NAME, folder))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("is not a folder that only this user can access");
+                .hasMessageContaining("must be a directory that only this user can access");
     }
 
     @Test

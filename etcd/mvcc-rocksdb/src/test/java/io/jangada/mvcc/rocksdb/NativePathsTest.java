@@ -13,7 +13,7 @@ class NativePathsTest {
     void characterBeyondTheBasicPlaneIsRefused() throws IOException {
         NativePaths.check("/josé/日本", UTF_8);
         assertThatThrownBy(() -> NativePaths.check("/josé/🚀", UTF_8))
-                .hasMessageContainingAll("/josé/🚀", "U+1F680", "none beyond U+FFFF");
+                .hasMessageContainingAll("/josé/🚀", "U+1F680", "no characters beyond U+FFFF");
     }
 
     @Test

@@ -157,6 +157,6 @@ final class RocksLimitsTest {
     void limitsThatLeaveNoRoomAreRefused() {
         assertThatThrownBy(() -> new RocksLimits(1 << 20, 1, 16, 1, 1))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("write buffers 1 bytes");
+                .hasMessageContaining("writeBuffersBytes is 1 ");
     }
 }

@@ -10,6 +10,6 @@ public final class NotInMemoryException extends RuntimeException {
 
     /** Creates the exception. */
     public NotInMemoryException() {
-        super("not in memory", null, false, false);
+        super("the data is not in memory, and must be read from the disk", null, false, false);
     }
 }

@@ -13,7 +13,7 @@ public final class Arguments {
     public static <T extends Comparable<T>> T within(String name, T value, T min, T max) {
         if (requireNonNull(value, name).compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new IllegalArgumentException(
-                    name + " is " + value + ", outside " + min + " to " + max);
+                    name + " is " + value + ", must be between " + min + " and " + max);
         }
         return value;
     }

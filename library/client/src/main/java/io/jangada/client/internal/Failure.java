@@ -44,6 +44,7 @@ public enum Failure {
 
     static Failure of(int code) {
         return Arrays.stream(values()).filter(one -> one.code == code).findFirst()
-                .orElseThrow(() -> new MalformedFieldException("the unknown failure " + code));
+                .orElseThrow(() -> new MalformedFieldException(
+                        "the response has the unknown failure code " + code));
     }
 }

@@ -70,15 +70,16 @@ public final class Frames extends MessageToMessageCodec<ByteBuf, ClientMessage> 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf frame, List<Object> out) {
         if (!frame.isReadable(Integer.BYTES)) {
-            throw new CorruptedFrameException("a frame has no checksum");
+            throw new CorruptedFrameException("a received frame is too short to have a checksum");
         }
         int expected = frame.readInt();
         Bytes encoded = Bytes.wrap(ByteBufUtil.getBytes(frame));
         if (checksum(encoded) != expected) {
-            throw new CorruptedFrameException("a frame has a wrong checksum");
+            throw new CorruptedFrameException("a received frame has a wrong checksum");
         }
         out.add(TABLE.decode(encoded)
-                .orElseThrow(() -> new CorruptedFrameException("a frame has no known message")));
+                .orElseThrow(() -> new CorruptedFrameException(
+                        "a received frame holds an unknown or malformed message")));
     }
 
     static int checksum(Bytes bytes) {

@@ -35,7 +35,8 @@ public sealed interface Operation {
                     new Consistency.Stale(in.int64(), Duration.ofSeconds(in.int64(), in.int32())),
                     in.sizedBytes(), in.hasMore() ? in.int64() : 0);
             case 5 -> new Admin(in.sizedBytes());
-            default -> throw new MalformedFieldException("the unknown operation " + kind);
+            default -> throw new MalformedFieldException(
+                    "the request has the unknown operation type " + kind);
         };
     }
 

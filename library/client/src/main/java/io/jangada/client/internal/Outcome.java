@@ -19,7 +19,8 @@ public sealed interface Outcome {
             case 1 -> new Opened(in.int64());
             case 2 -> new Done(in.int64(), in.sizedBytes());
             case 3 -> new Failed(Failure.of(in.int8()), in.sizedBytes().toUtf8());
-            default -> throw new MalformedFieldException("the unknown outcome " + kind);
+            default -> throw new MalformedFieldException(
+                    "the response has the unknown result type " + kind);
         };
     }
 

@@ -21,7 +21,7 @@ public record PlanId(long member, int generation, int checksum) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is not the ID of a plan, which looks like 1-2-89abcdef");
+                    "\"" + text + "\" is not a valid plan ID; a plan ID looks like 1-2-89abcdef");
         }
         return new PlanId(Long.parseUnsignedLong(parts.group(1), 16),
                 Integer.parseInt(parts.group(2)),

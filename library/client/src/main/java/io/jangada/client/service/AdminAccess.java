@@ -47,7 +47,7 @@ public final class AdminAccess {
     public static AdminAccess certificates(Set<String> commonNames) {
         if (commonNames.isEmpty() || commonNames.stream().anyMatch(String::isBlank)) {
             throw new IllegalArgumentException("commonNames is " + commonNames
-                    + ": name at least one certificate, and leave no name blank");
+                    + ", must have at least one name and no blank names");
         }
         return new AdminAccess(Set.copyOf(commonNames), null, null);
     }

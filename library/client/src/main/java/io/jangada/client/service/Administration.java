@@ -66,11 +66,11 @@ final class Administration {
     /** The future never completes exceptionally. */
     CompletableFuture<Outcome> run(long group, Operation.Admin operation, Caller caller) {
         if (access == null || !access.allows(caller)) {
-            warnings.warn("refused a call of administration", "from=" + caller);
+            warnings.warn("refused an unauthorized administration request", "from=" + caller);
             return failed(Failure.DENIED,
                     access == null
-                            ? "administration is off: see ClientService.Builder.admin"
-                            : "this caller may not administer the host");
+                            ? "administration is off on this host; enable it with ClientService.Builder.admin"
+                            : "this caller may not administer the host; see the host's AdminAccess setting");
         }
         try {
             return run(group, AdminCall.of(operation), caller)
@@ -128,7 +128,8 @@ final class Administration {
             case DECLARE_NEW -> GroupInternals.declareNew(host, group, call.name())
                     .thenApply(plan -> done(AdminAnswers.encode(plan)));
             case LIST, SHOW, RECOVER, PLAN_DECLARATION ->
-                throw new IllegalStateException(call.verb() + " needs no node");
+                throw new IllegalStateException("internal error: " + call.verb()
+                        + " must be handled by the host, not by a group");
         };
     }
 
@@ -157,19 +158,22 @@ final class Administration {
                     .reason() == ChangeRefusal.NOT_CAUGHT_UP ->
                 new Outcome.Failed(Failure.INVALID,
                         refused.explanation()
-                                + ": check its address, start the group there with GroupStart.JOIN and repeat the call, or remove it");
+                                + ": check its address, start the group there with GroupStart.JOIN and retry, or remove the member");
             case ChangeResult.Refused refused ->
                 new Outcome.Failed(refused.reason().mayRetry() ? Failure.REFUSED : Failure.INVALID,
                         refused.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": "
                                 + refused.explanation());
             case ChangeResult.Unknown unknown ->
-                new Outcome.Failed(Failure.UNKNOWN, "the change has no result: " + unknown.cause());
+                new Outcome.Failed(Failure.UNKNOWN,
+                        "the membership change may or may not take effect (" + unknown.cause()
+                                + "); check the group's members");
         });
     }
 
     private static CompletableFuture<Outcome> transfer(RaftNode<?> node, long to) {
         if (!node.status().confState().voters().contains(to)) {
-            return failed(Failure.INVALID, "member " + Long.toHexString(to) + " is no voter");
+            return failed(Failure.INVALID, "cannot transfer leadership to member "
+                    + Long.toHexString(to) + ", because it is not a voter");
         }
         if (node.status().leader() == to) {
             return CompletableFuture.completedFuture(done(Bytes.EMPTY));
@@ -177,10 +181,12 @@ final class Administration {
         return node.transferLeadership(to).thenApply(result -> switch (result) {
             case TransferResult.Transferred ignored -> done(Bytes.EMPTY);
             case TransferResult.Refused refused ->
-                new Outcome.Failed(Failure.REFUSED, "the member refuses: " + refused.reason());
+                new Outcome.Failed(Failure.REFUSED,
+                        "the leadership transfer was refused: " + refused.reason());
             // The leader takes no commands during a transfer, so the client must not repeat it.
             case TransferResult.TimedOut ignored -> new Outcome.Failed(Failure.RESULT_LOST,
-                    "member " + Long.toHexString(to) + " has not taken over in time");
+                    "the leadership transfer to member " + Long.toHexString(to)
+                            + " timed out; check which member leads now");
         });
     }
 
@@ -188,14 +194,16 @@ final class Administration {
         Optional<Path> directory = requireNonNull(access).exportDirectory();
         if (directory.isEmpty()) {
             return failed(Failure.INVALID,
-                    "the host has no directory for exports: see AdminAccess.withExportDirectory");
+                    "the host has no export directory; set one with AdminAccess.withExportDirectory");
         }
         if (!FILE_NAME.matcher(name).matches()) {
             return failed(Failure.INVALID, "the name \"" + name
-                    + "\" must have 1 to 128 letters, digits, dots, hyphens and underscores, begin with a letter or a digit, and not end in .part");
+                    + "\" must have 1 to 128 letters, digits, dots, hyphens and underscores, start with a letter"
+                    + " or a digit, and not end in .part");
         }
         if (!openExports.add(name)) {
-            return failed(Failure.REFUSED, "the host is still writing " + name);
+            return failed(Failure.REFUSED, "the host is still writing an earlier export named "
+                    + name + "; wait, or choose a different name");
         }
         return node.export(directory.get().resolve(name))
                 .whenComplete((ignored, failure) -> openExports.remove(name))

@@ -167,7 +167,8 @@ public final class ClientService implements AutoCloseable {
             if (admin != null && admin.needsCertificates()
                     && !demandsCertificates) {
                 throw new IllegalArgumentException(
-                        "admin names certificates, but the service demands none: call tls with PeerTls.mutual");
+                        "AdminAccess.certificates needs client certificates, but the service does not require them:"
+                                + " call tls with PeerTls.mutual");
             }
             ServiceSettings settings = new ServiceSettings(host.clusterId(), host.memberId(),
                     tls != null,
@@ -198,7 +199,8 @@ public final class ClientService implements AutoCloseable {
         private HostPort atSamePort(Member member) {
             if (member.addresses().isEmpty() || listen.port() == 0) {
                 throw new IllegalStateException(
-                        "the default needs a member with an address and a fixed port; set ClientService.Builder.addresses");
+                        "cannot derive the member's client address, because it has no peer address or this service"
+                                + " listens on port 0; set ClientService.Builder.addresses");
             }
             return new HostPort(member.addresses().getFirst().host(), listen.port());
         }

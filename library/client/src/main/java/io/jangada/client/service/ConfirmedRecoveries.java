@@ -38,7 +38,8 @@ final class ConfirmedRecoveries {
     /** The result is a flag: whether the group serves. The future fails if the member refuses to plan. Never blocks. */
     CompletableFuture<Outcome> confirm(long group, PlanId confirmed) {
         if (confirmed.member() != host.memberId()) {
-            return failed(Failure.INVALID, "the plan " + confirmed + " belongs to another member");
+            return failed(Failure.INVALID,
+                    "the recovery plan " + confirmed + " was made for a different member");
         }
         if (!busyGroups.add(group)) {
             return failed(Failure.REFUSED,
@@ -64,8 +65,8 @@ final class ConfirmedRecoveries {
         return node.planRecovery()
                 .thenCompose(plan -> PlanSummary.of(host, plan).id().equals(confirmed)
                         ? node.stop().thenComposeAsync(ignored -> recover(plan), blocking)
-                        : failed(Failure.INVALID, "the plan " + confirmed
-                                + " is outdated, mistyped or for another group, so nothing was changed: plan again"));
+                        : failed(Failure.INVALID, "the recovery plan " + confirmed
+                                + " is outdated, mistyped or for a different group, so nothing was changed: create a new plan"));
     }
 
     private CompletableFuture<Outcome> recover(RecoveryPlan plan) {
@@ -76,8 +77,8 @@ final class ConfirmedRecoveries {
                     "the group was stopped, but not recovered: " + outdated.getMessage());
         } catch (IOException | RuntimeException broken) {
             return failed(Failure.RESULT_LOST,
-                    "the group was stopped, and its recovery has failed: " + broken
-                            + ". Start the group there, and plan again if it does not serve");
+                    "the group was stopped, and its recovery failed: " + broken
+                            + ". Start the group on that host, and create a new plan if it does not serve requests");
         }
         return start(plan.group());
     }
@@ -89,8 +90,8 @@ final class ConfirmedRecoveries {
             }
         } catch (IOException | RuntimeException | LinkageError | AssertionError thrown) {
             return failed(Failure.RESULT_LOST,
-                    "group " + group + " is recovered, but its start has failed: " + thrown
-                            + ". Remove the cause, and confirm the same plan again");
+                    "group " + group + " was recovered, but failed to start: " + thrown
+                            + ". Fix the cause, and confirm the same plan again");
         }
         return host.node(group).map(ConfirmedRecoveries::awaitService)
                 .orElseGet(() -> CompletableFuture.completedFuture(done(false)));
@@ -100,7 +101,7 @@ final class ConfirmedRecoveries {
         return node.readIndex().thenApply(read -> read instanceof ReadResult.Ready
                 ? done(true)
                 : new Outcome.Failed(Failure.RESULT_LOST,
-                        "the group has the plan's generation, but does not serve"
+                        "the group was recovered, but does not serve requests"
                                 + node.details().problems().stream()
                                         .map(one -> ": " + one.explanation()).findFirst()
                                         .orElse(" yet")));

@@ -114,7 +114,8 @@ final class KnownHosts {
             try {
                 located.add(new HostAddress(member.id(), Arguments.tcp(addresses.apply(member))));
             } catch (RuntimeException e) {
-                warnings.warn("a member has no address for clients",
+                warnings.warn(
+                        "cannot determine a member's client address, so clients will not discover it",
                         e + " member=" + Long.toHexString(member.id()));
             }
         }

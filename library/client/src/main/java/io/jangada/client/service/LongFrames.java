@@ -91,7 +91,7 @@ final class LongFrames extends ByteToMessageDecoder {
         dropped = null;
         if (ended != null) {
             if ((int) crc.getValue() != expectedChecksum) {
-                throw new CorruptedFrameException("a frame has a wrong checksum");
+                throw new CorruptedFrameException("a received frame has a wrong checksum");
             }
             context.fireUserEventTriggered(ended);
         }
@@ -102,7 +102,7 @@ final class LongFrames extends ByteToMessageDecoder {
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event instanceof IdleStateEvent && takenBytes > 0) {
             context.fireExceptionCaught(
-                    new CorruptedFrameException("the rest of a frame has not come"));
+                    new CorruptedFrameException("timed out waiting for the rest of a frame"));
         }
         super.userEventTriggered(context, event);
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private static final long HELLO_SECONDS_MAX = 10;
     private static final Outcome NO_MEMORY = new Outcome.Failed(Failure.REFUSED,
-            "the host's memory for requests is used up");
+            "the host has reached its memory limit for pending requests");
 
     private enum State {
         NEW, ACCEPTED, CLOSING
@@ -73,21 +73,23 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         } else if (state == State.NEW && message instanceof ClientMessage.Hello hello) {
             handleHello(hello);
         } else {
-            reject("the message " + message.getClass().getSimpleName() + " is out of place");
+            reject("the client sent an unexpected " + message.getClass().getSimpleName()
+                    + " message");
         }
     }
 
     private void handleHello(ClientMessage.Hello hello) {
         if (settings.requiresTls() && channel.pipeline().get(SslHandler.class) == null) {
-            reject("the host speaks TLS, but the client does not");
+            reject("the host requires TLS, but the client does not use it; configure TLS on the client");
         } else if (hello.versionMin() > ClientMessage.VERSION
                 || hello.versionMax() < ClientMessage.VERSION_MIN) {
-            reject("the host speaks version " + ClientMessage.VERSION_MIN + " to "
-                    + ClientMessage.VERSION + ", the client "
-                    + hello.versionMin() + " to " + hello.versionMax());
+            reject("the host supports protocol versions " + ClientMessage.VERSION_MIN + " to "
+                    + ClientMessage.VERSION + ", but the client supports " + hello.versionMin()
+                    + " to " + hello.versionMax() + "; upgrade the older one");
         } else if (hello.clusterId() != settings.clusterId()) {
             reject("the host belongs to cluster " + Long.toHexString(settings.clusterId())
-                    + ", not " + Long.toHexString(hello.clusterId()));
+                    + ", not " + Long.toHexString(hello.clusterId())
+                    + "; check the client's cluster ID and addresses");
         } else {
             state = State.ACCEPTED;
             version = Math.min(hello.versionMax(), ClientMessage.VERSION);
@@ -140,11 +142,14 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         if (bytes > settings.messageBytesMax()
                 && !(request.operation() instanceof Operation.Admin)) {
             return ServedGroup.undeliverable(request.operation(),
-                    "the result has " + bytes + " bytes, more than " + settings.messageBytesMax());
+                    "the result has " + bytes
+                            + " bytes, which exceeds the host's messageBytesMax of "
+                            + settings.messageBytesMax());
         }
         return answers.maybeTake(request.group(), bytes)
                 ? outcome
-                : new Outcome.Failed(Failure.UNKNOWN, "the host's memory for answers is used up");
+                : new Outcome.Failed(Failure.UNKNOWN,
+                        "the host dropped the response, because it has reached its memory limit for unsent responses");
     }
 
     private static int valueBytes(Outcome outcome) {
@@ -203,13 +208,13 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (SocketFailure.isUnexpected(cause)) {
-            parts.warnings().warn("the connection of a client failed unexpectedly",
+            parts.warnings().warn("a client connection failed unexpectedly",
                     "from=" + channel.remoteAddress(), cause);
         }
         if (TlsFailure.isTls(cause)) {
             warn(TlsFailure.reason(cause));
         } else if (cause instanceof DecoderException) {
-            reject("the host cannot read the client's bytes: " + cause.getMessage());
+            reject("the host cannot decode the client's message: " + cause.getMessage());
         } else if (!(cause instanceof IOException)) {
             warn(cause.toString());
         }
@@ -227,7 +232,7 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     }
 
     private void warn(String reason) {
-        parts.warnings().warn("closed the connection of a client",
+        parts.warnings().warn("closed a client connection",
                 reason + " from=" + channel.remoteAddress());
     }
 }

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServedGroup<R> {
     private static final Outcome NOT_BEGUN = new Outcome.Failed(Failure.REFUSED,
-            "the query has not begun in time: the member is busy, or waits for a leader or for entries");
+            "the query did not start in time: the member is busy, has no leader, or has not yet applied"
+                    + " the required entries");
 
     private final RaftNode<SessionAnswer<R>> node;
     private final ResultCodec<R> results;
@@ -85,13 +86,14 @@ final class ServedGroup<R> {
                 case Operation.Open ignored -> outcome(sessions.open());
                 case Operation.Call call -> call(call, caller);
                 case Operation.Read read -> read(read, caller);
-                case Operation.Admin ignored -> invalid("a group takes no calls of administration");
+                case Operation.Admin ignored ->
+                    invalid("an administration request must be sent to the host, not to a group");
             };
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {
-            return invalid("the application has thrown " + thrown);
+            return invalid("the application on the host threw " + thrown);
         }
         return outcome.exceptionally(wrapped -> undeliverable(operation,
-                "the application has thrown " + wrapped.getCause()));
+                "the application on the host threw " + wrapped.getCause()));
     }
 
     /** The outcome of an operation that has run, but whose result the host cannot send. */
@@ -110,7 +112,8 @@ final class ServedGroup<R> {
         AtomicReference<@Nullable Bytes> waiting = new AtomicReference<>(read.body());
         CompletableFuture<Outcome> outcome = node.<Optional<Bytes>>read(read.how(),
                 () -> Optional.ofNullable(waiting.getAndSet(null))
-                        .map(query -> requireNonNull(queries.apply(query), "the query's result")))
+                        .map(query -> requireNonNull(queries.apply(query),
+                                "the query function returned null")))
                 .thenApply(result -> switch (result) {
                     case QueryResult.Answered<Optional<Bytes>>(Optional<Bytes> value, long index) ->
                         value.isPresent() ? new Outcome.Done(index, value.get()) : NOT_BEGUN;
@@ -131,15 +134,16 @@ final class ServedGroup<R> {
         }
         Admission admission = requireNonNull(
                 hook.admit(request(caller, call.body(), Math.max(1, call.version()))),
-                "the hook's result");
+                "ClientHook.admit returned null");
         if (admission.refusal().isPresent()) {
             return invalid(admission.refusal().get());
         }
         Bytes command = sessions.call(call.session(), call.number(), call.firstOpen(),
                 admission.command());
         return command.size() > sessions.callBytesMax()
-                ? invalid("with its session, the command has " + command.size()
-                        + " bytes, more than " + sessions.callBytesMax())
+                ? invalid("the command has " + command.size()
+                        + " bytes including its session header, but the group's limit is "
+                        + sessions.callBytesMax())
                 : outcome(sessions.propose(command, admission.version()));
     }
 
@@ -159,29 +163,30 @@ final class ServedGroup<R> {
                 outcome(applied.id().index(), applied.result());
             case ProposalResult.Refused<SessionAnswer<R>> refused -> refusal(refused.reason());
             case ProposalResult.Unknown<SessionAnswer<R>> unknown -> new Outcome.Failed(
-                    Failure.UNKNOWN, "the proposal has no result: " + unknown.cause());
+                    Failure.UNKNOWN, "the command may or may not be applied: " + unknown.cause());
         });
     }
 
     private Outcome outcome(long index, SessionAnswer<R> answer) {
         return switch (answer) {
             case SessionAnswer.Answered<R>(R result) -> new Outcome.Done(index,
-                    requireNonNull(results.encode(result), "the encoded result"));
+                    requireNonNull(results.encode(result), "ResultCodec.encode returned null"));
             case SessionAnswer.Alive<R>(long session) ->
                 new Outcome.Opened(session);
             case SessionAnswer.Expired<R>() ->
                 new Outcome.Failed(Failure.EXPIRED, "the session has expired");
             case SessionAnswer.Forgotten<R>() ->
                 new Outcome.Failed(Failure.RESULT_LOST,
-                        "the session has dropped the result, or the operator has skipped the command");
+                        "the command's result is not available:"
+                                + " the session no longer stores it, or an operator skipped the command's log entry");
             case SessionAnswer.Malformed<R>() -> new Outcome.Failed(Failure.INVALID,
-                    "the state machine cannot read the commands of sessions");
+                    "the group's state machine cannot decode the session command");
         };
     }
 
     private static Outcome refusal(DropReason reason) {
         boolean hasLeft = reason == DropReason.NOT_A_MEMBER || reason == DropReason.STOPPED;
         return new Outcome.Failed(hasLeft ? Failure.NOT_HERE : Failure.REFUSED,
-                "the member refuses: " + reason);
+                "the member refused the request: " + reason);
     }
 }

@@ -27,8 +27,9 @@ final class ServedGroups {
 
     void add(ServedGroup<?> group) {
         if (!group.sessions().runsOn(settings.clusterId(), settings.memberId())) {
-            throw new IllegalArgumentException("the node belongs to another host than member "
-                    + Long.toHexString(settings.memberId()));
+            throw new IllegalArgumentException(
+                    "the node runs on a different RaftHost than this service, which belongs to member "
+                            + Long.toHexString(settings.memberId()));
         }
         long id = group.sessions().group();
         groups.put(id, group);
@@ -59,7 +60,8 @@ final class ServedGroups {
                 (id, served) -> served.sessions().isReplaced() ? null : served);
         if (group != null && group.sessions().hasFailed()) {
             return CompletableFuture.completedFuture(new Outcome.Failed(Failure.GROUP_FAILED,
-                    "group " + request.group() + " has failed on this host, whose log says why"));
+                    "group " + request.group()
+                            + " has failed on this host; see the host's log for the reason"));
         }
         return group != null
                 ? group.run(request.operation(), caller)

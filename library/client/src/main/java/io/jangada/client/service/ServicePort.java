@@ -59,7 +59,7 @@ final class ServicePort extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
         if (connectionCount >= parts.settings().connectionsMax()) {
-            parts.warnings().warn("too many connections of clients",
+            parts.warnings().warn("refused a client, because there are too many connections",
                     "connectionsMax=" + connectionCount);
             channel.close();
             return;

@@ -69,7 +69,8 @@ class LongFramesTest {
         slow.pipeline().fireUserEventTriggered(IdleStateEvent.READER_IDLE_STATE_EVENT);
         other.pipeline().fireUserEventTriggered(IdleStateEvent.READER_IDLE_STATE_EVENT);
 
-        assertThatThrownBy(slow::checkException).hasMessageContaining("has not come");
+        assertThatThrownBy(slow::checkException)
+                .hasMessageContaining("timed out waiting for the rest");
         other.checkException();
     }
 

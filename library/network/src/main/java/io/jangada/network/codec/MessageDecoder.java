@@ -52,7 +52,7 @@ final class MessageDecoder {
                 case Wire.REJECT_HINT -> rejectHint = in.number("rejectHint");
                 case Wire.CONTEXT -> context = in.bytes("context");
                 case Wire.RESPONSES -> throw new MalformedMessageException("responses",
-                        "only a member's own storage gets them");
+                        "this field is only for local storage messages, and a peer must not send it");
                 default -> in.skip("message");
             }
         }
@@ -113,15 +113,17 @@ final class MessageDecoder {
 
     private Message propose() throws MalformedMessageException {
         if (term != 0) {
-            throw new MalformedMessageException("term", term + " in a proposal");
+            throw new MalformedMessageException("term", "must be 0 in a proposal, but is " + term);
         }
         if (entries.isEmpty()) {
-            throw new MalformedMessageException("entries", "none in a proposal");
+            throw new MalformedMessageException("entries",
+                    "a proposal must have at least one entry");
         }
         for (Entry entry : entries) {
             if (entry.term() != 0 || entry.index() != 0) {
                 throw new MalformedMessageException("entries",
-                        entry.id() + " in a proposal, which has no place in the log yet");
+                        "a proposed entry must not have a term or index yet, but has "
+                                + entry.id());
             }
         }
         return new Message.Propose(from, to, entries);
@@ -130,7 +132,8 @@ final class MessageDecoder {
     private Message append() throws MalformedMessageException {
         var previous = new EntryId(logTerm, index);
         if (logTerm > requiredTerm()) {
-            throw new MalformedMessageException("logTerm", logTerm + " exceeds the term " + term);
+            throw new MalformedMessageException("logTerm",
+                    logTerm + " exceeds the message's term " + term);
         }
         long indexBefore = index;
         long termBefore = logTerm;
@@ -138,11 +141,13 @@ final class MessageDecoder {
             Entry entry = entries.get(i);
             if (entry.index() != indexBefore + 1) {
                 throw new MalformedMessageException("entries.index",
-                        entry.index() + " after " + indexBefore);
+                        "indexes must be consecutive, but " + entry.index() + " follows "
+                                + indexBefore);
             }
             if (entry.term() < termBefore || entry.term() > term || entry.term() == 0) {
-                throw new MalformedMessageException("entries.term", entry.term() + " after "
-                        + termBefore + " in a message of term " + term);
+                throw new MalformedMessageException("entries.term",
+                        "an entry of term " + entry.term() + " cannot follow one of term "
+                                + termBefore + " in a message of term " + term);
             }
             indexBefore = entry.index();
             termBefore = entry.term();
@@ -159,8 +164,8 @@ final class MessageDecoder {
 
     private boolean transfer() throws MalformedMessageException {
         if (!context.isEmpty() && !context.equals(Wire.CAMPAIGN_TRANSFER)) {
-            throw new MalformedMessageException("context", context.size()
-                    + " unknown bytes in a vote");
+            throw new MalformedMessageException("context",
+                    "a vote request has an unknown context of " + context.size() + " bytes");
         }
         return !context.isEmpty();
     }
@@ -171,7 +176,7 @@ final class MessageDecoder {
         }
         if (context.size() != Long.BYTES) {
             throw new MalformedMessageException("context",
-                    context.size() + " bytes instead of 8 in a heartbeat");
+                    "must have 8 bytes in a heartbeat, but has " + context.size());
         }
         long position = 0;
         for (int i = Long.BYTES - 1; i >= 0; i--) {
@@ -186,27 +191,29 @@ final class MessageDecoder {
 
     private Bytes readContext() throws MalformedMessageException {
         if (entries.size() != 1) {
-            throw new MalformedMessageException("entries", entries.size()
-                    + " instead of 1 in a read");
+            throw new MalformedMessageException("entries",
+                    "a read index message must have 1 entry, but has " + entries.size());
         }
         return entries.get(0).data();
     }
 
     private long requiredTerm() throws MalformedMessageException {
         if (term == 0) {
-            throw new MalformedMessageException("term", "0 in a message of type " + type);
+            throw new MalformedMessageException("term",
+                    "must not be 0 in a message of type " + type);
         }
         return term;
     }
 
     private MalformedMessageException unknownType() {
-        return new MalformedMessageException("type", type + " is none that a peer may send");
+        return new MalformedMessageException("type",
+                type + " is not a message type that a peer may send");
     }
 
     private static void requireMember(String field, long id) throws MalformedMessageException {
         if (id == 0 || Long.compareUnsigned(id, LOCAL_THREADS) >= 0) {
             throw new MalformedMessageException(field,
-                    Long.toUnsignedString(id) + " is no member's id");
+                    Long.toUnsignedString(id) + " is not a valid member ID");
         }
     }
 
@@ -239,7 +246,7 @@ final class MessageDecoder {
         if (number == Wire.ENTRY_CONF_CHANGE_V2) {
             return EntryType.CONF_CHANGE_V2;
         }
-        throw new MalformedMessageException("entries.type", number + " is unknown");
+        throw new MalformedMessageException("entries.type", number + " is not a known entry type");
     }
 
     private static Snapshot snapshot(ProtoReader in) throws MalformedMessageException {

@@ -29,7 +29,7 @@ final class ProtoReader {
         long field = tag >>> 3;
         wireType = (int) tag & 7;
         if (field == 0 || field > Wire.FIELD_MAX) {
-            throw new MalformedMessageException(message, "field number " + field);
+            throw new MalformedMessageException(message, "invalid protobuf field number " + field);
         }
         return (int) field;
     }
@@ -101,7 +101,8 @@ final class ProtoReader {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             if (!source.hasRemaining()) {
-                throw new MalformedMessageException(field, "the bytes end within a number");
+                throw new MalformedMessageException(field,
+                        "the message is truncated in the middle of a varint");
             }
             byte next = source.get();
             if (shift == 63 && (next & 0xfe) != 0) {
@@ -112,7 +113,7 @@ final class ProtoReader {
                 return value;
             }
         }
-        throw new MalformedMessageException(field, "a number exceeds 64 bits");
+        throw new MalformedMessageException(field, "a varint exceeds 64 bits");
     }
 
     /** Skips a field that this version does not know. */
@@ -122,7 +123,8 @@ final class ProtoReader {
             case Wire.FIXED64 -> pass(message, Long.BYTES);
             case Wire.LENGTH_DELIMITED -> pass(message, length(message));
             case Wire.FIXED32 -> pass(message, Integer.BYTES);
-            default -> throw new MalformedMessageException(message, "wire type " + wireType);
+            default -> throw new MalformedMessageException(message,
+                    "unsupported protobuf wire type " + wireType);
         }
     }
 
@@ -131,23 +133,25 @@ final class ProtoReader {
         expect(field, Wire.LENGTH_DELIMITED);
         long size = varint(field);
         if (size < 0 || size > source.remaining()) {
-            throw new MalformedMessageException(field, "a length of " + Long.toUnsignedString(size)
-                    + " where " + source.remaining() + " bytes are left");
+            throw new MalformedMessageException(field,
+                    "the field has a length of " + Long.toUnsignedString(size) + " bytes, but only "
+                            + source.remaining() + " bytes are left");
         }
         return (int) size;
     }
 
     private void pass(String message, int size) throws MalformedMessageException {
         if (size > source.remaining()) {
-            throw new MalformedMessageException(message, "the bytes end within a field");
+            throw new MalformedMessageException(message,
+                    "the message is truncated in the middle of a field");
         }
         source.position(source.position() + size);
     }
 
     private void expect(String field, int type) throws MalformedMessageException {
         if (wireType != type) {
-            throw new MalformedMessageException(field, "wire type " + wireType + " instead of "
-                    + type);
+            throw new MalformedMessageException(field,
+                    "the field has protobuf wire type " + wireType + " instead of " + type);
         }
     }
 }

@@ -53,7 +53,7 @@ public final class NettyCheck {
         CodeSource source = inJar.getProtectionDomain().getCodeSource();
         return new IllegalStateException("the Netty in "
                 + (source == null ? "this program" : source.getLocation())
-                + " is too old: it lacks " + missing
-                + ". Use Netty 4.2, or 4.1 from 4.1.135: import io.netty:netty-bom into your build");
+                + " is too old: it does not have " + missing
+                + ". Use Netty 4.2, or 4.1.135 or later: import io.netty:netty-bom into your build");
     }
 }

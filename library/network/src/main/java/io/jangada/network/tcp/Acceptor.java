@@ -149,7 +149,8 @@ final class Acceptor {
         channel.closeFuture().addListener(ignored -> connections.decrementAndGet());
         if (connections.incrementAndGet() > limits.connectionsMax()) {
             refused(String.valueOf(channel.remoteAddress()),
-                    "more than " + limits.connectionsMax() + " connections");
+                    "the peer port has reached its limit of " + limits.connectionsMax()
+                            + " connections");
             var ignored = channel.close();
             return;
         }
@@ -198,7 +199,8 @@ final class Acceptor {
                 return;
             }
             if (kind != FrameKind.HELLO || current == null || done) {
-                throw new ProtocolException("a frame of kind " + kind + " in the handshake");
+                throw new ProtocolException(
+                        "received an unexpected " + kind + " frame during the handshake");
             }
             done = true;
             try {
@@ -253,7 +255,8 @@ final class Acceptor {
                 roster -> connection.sendAndClose(FrameKind.ANSWER, roster.asByteBuffer(),
                         "answered"),
                 () -> connection.sendAndClose(FrameKind.REFUSAL,
-                        StandardCharsets.UTF_8.encode("group " + group + " is not here"),
+                        StandardCharsets.UTF_8
+                                .encode("group " + group + " is not running on this host"),
                         "asked for group " + group));
     }
 
@@ -270,7 +273,8 @@ final class Acceptor {
         if (hello.to() != identity.memberId()) {
             hooks.mistakenFor(hello.from(), hello.to());
             throw new ProtocolException("member " + Long.toHexString(hello.to())
-                    + " is wanted, but this is " + Long.toHexString(identity.memberId()));
+                    + " is wanted, but this is " + Long.toHexString(identity.memberId())
+                    + ": the connecting member has a wrong address for its peer");
         }
         if (hello.from() == identity.memberId() || hello.from() == 0) {
             throw new ProtocolException("member id " + Long.toHexString(hello.from())
@@ -330,21 +334,24 @@ final class Acceptor {
 
     private Conversation messages(Connection connection, long from) {
         peers.connected(from);
-        close(streams.put(from, connection), "the peer has connected again");
+        close(streams.put(from, connection),
+                "the peer opened a new connection, which replaces this one");
         connection.watch(limits.times().keepAliveMillis());
-        LOG.log(System.Logger.Level.INFO, () -> "accepted peer=" + Long.toHexString(from)
-                + " address=" + connection.remote());
+        LOG.log(System.Logger.Level.INFO, () -> "accepted a connection from a peer peer="
+                + Long.toHexString(from) + " address=" + connection.remote());
         return new Incoming(connection, identity, from, listener, peers,
                 reason -> {
                     if (streams.remove(from, connection)) {
-                        LOG.log(System.Logger.Level.INFO, () -> "lost peer="
-                                + Long.toHexString(from) + " reason=\"" + reason + "\"");
+                        LOG.log(System.Logger.Level.INFO,
+                                () -> "the connection from a peer closed peer="
+                                        + Long.toHexString(from) + " reason=\"" + reason + "\"");
                     }
                 });
     }
 
     private Conversation entries(Connection connection, long from) {
-        close(entryStreams.put(from, connection), "the peer has connected again");
+        close(entryStreams.put(from, connection),
+                "the peer opened a new connection, which replaces this one");
         connection.watch(limits.times().keepAliveMillis());
         var incoming = new Incoming(connection, identity, from, listener, peers,
                 ignored -> entryStreams.remove(from, connection));
@@ -353,7 +360,7 @@ final class Acceptor {
 
     private Conversation snapshot(Connection connection, long from) throws ProtocolException {
         if (!snapshots.maybeTake(from)) {
-            throw new ProtocolException("busy with other snapshots");
+            throw new ProtocolException("the receiver is busy with other snapshots");
         }
         connection.watch(limits.times().snapshotStallMillis());
         return new SnapshotReceive(connection, identity, from, listener, limits, connection.loop(),

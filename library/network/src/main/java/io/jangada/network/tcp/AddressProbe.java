@@ -89,7 +89,8 @@ final class AddressProbe implements Dialer.Attempt {
     public Conversation established(Connection connection) {
         found.complete(Optional.of(address()));
         throw new IllegalStateException(
-                "member " + Long.toHexString(member.id()) + " has accepted its own ID");
+                "member " + Long.toHexString(member.id())
+                        + " accepted a connection from its own member ID, which it should have refused");
     }
 
     @Override

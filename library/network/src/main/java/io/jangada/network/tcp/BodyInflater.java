@@ -20,8 +20,9 @@ final class BodyInflater implements AutoCloseable {
     ByteBuffer inflate(ByteBuffer body, int bytesMax) throws ProtocolException {
         int size = body.remaining() <= Integer.BYTES ? 0 : body.getInt();
         if (size < 1 || size > bytesMax || size > (long) RATIO_MAX * body.remaining()) {
-            throw new ProtocolException("a body of " + size + " bytes deflated to "
-                    + body.remaining() + ", where up to " + bytesMax + " are allowed");
+            throw new ProtocolException("a compressed frame of " + body.remaining()
+                    + " bytes claims an invalid uncompressed size of " + size
+                    + " bytes; the frame limit is " + bytesMax);
         }
         // One byte more than expected reveals a body that is too long.
         ByteBuffer target = ByteBuffer.allocate(size + 1);
@@ -30,10 +31,11 @@ final class BodyInflater implements AutoCloseable {
             inflater.setInput(body);
             inflater.inflate(target);
         } catch (DataFormatException e) {
-            throw new ProtocolException("a deflated body that is none: " + e.getMessage(), e);
+            throw new ProtocolException("cannot decompress a received frame: " + e.getMessage(), e);
         }
         if (!inflater.finished() || target.position() != size || body.hasRemaining()) {
-            throw new ProtocolException("a deflated body of another size than it says");
+            throw new ProtocolException(
+                    "a compressed frame does not decompress to its declared size");
         }
         return target.flip();
     }

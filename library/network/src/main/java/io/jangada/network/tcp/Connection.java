@@ -195,15 +195,17 @@ final class Connection extends ByteToMessageDecoder {
         }
         int length = in.getInt(in.readerIndex());
         if (length >>> 16 == TLS_ALERT || length >>> 16 == TLS_HANDSHAKE) {
-            throw new ProtocolException("the other end speaks TLS, this member does not");
+            throw new ProtocolException(
+                    "the other end speaks TLS, this member does not; enable peer TLS on all members or on none");
         }
         if (length < Frame.HEAD_BYTES || length > frameBytesMax) {
             if (!hasReadFrame && HttpSniffer.isHttp(in)) {
-                throw new ProtocolException("the other end speaks HTTP, and is no Jangada peer");
+                throw new ProtocolException(
+                        "the other end speaks HTTP, so it is not a Jangada peer; check the peer address");
             }
-            throw new ProtocolException("a frame of " + Integer.toUnsignedString(length)
-                    + " bytes, where " + Frame.HEAD_BYTES + " to " + frameBytesMax
-                    + " are allowed");
+            throw new ProtocolException(
+                    "received a frame of " + Integer.toUnsignedString(length) + " bytes, but only "
+                            + Frame.HEAD_BYTES + " to " + frameBytesMax + " are allowed");
         }
         if (in.readableBytes() < Frame.LENGTH_BYTES + length) {
             checkHead(in);
@@ -215,13 +217,13 @@ final class Connection extends ByteToMessageDecoder {
         int crc = frame.getInt();
         int checked = frame.position();
         if (Frame.crc(frame) != crc) {
-            throw new ProtocolException("a frame whose checksum is wrong");
+            throw new ProtocolException("received a corrupt frame: its checksum is wrong");
         }
         frame.position(checked);
         byte version = frame.get();
         if (version != Frame.VERSION) {
-            throw new ProtocolException("a frame of version " + version
-                    + ", but this member reads " + Frame.VERSION);
+            throw new ProtocolException("received a frame of version " + version
+                    + ", but this member reads version " + Frame.VERSION);
         }
         byte code = frame.get();
         FrameKind kind = FrameKind.of(Packing.kindCode(code));
@@ -245,15 +247,17 @@ final class Connection extends ByteToMessageDecoder {
             return;
         }
         if (in.getByte(at) != Frame.VERSION) {
-            throw new ProtocolException("a frame of version " + in.getByte(at)
-                    + ", but this member reads " + Frame.VERSION + "; or bytes were lost");
+            throw new ProtocolException("received a frame of version " + in.getByte(at)
+                    + ", but this member reads version " + Frame.VERSION
+                    + "; the peer is incompatible, or bytes were lost");
         }
         FrameKind ignored = FrameKind.of(Packing.kindCode(in.getByte(at + 1)));
     }
 
     private ByteBuffer inflated(ByteBuffer body) throws ProtocolException {
         if (compression != Compression.DEFLATE) {
-            throw new ProtocolException("a deflated frame, which was not agreed on");
+            throw new ProtocolException(
+                    "received a compressed frame, but the handshake did not enable compression");
         }
         BodyInflater now = inflater == null ? new BodyInflater() : inflater;
         inflater = now;
@@ -294,7 +298,9 @@ final class Connection extends ByteToMessageDecoder {
             return;
         }
         if (!(cause instanceof IOException)) {
-            LOG.log(System.Logger.Level.ERROR, () -> "unexpected on a connection with " + remote(),
+            LOG.log(System.Logger.Level.ERROR,
+                    () -> "something unexpected on a connection with " + remote()
+                            + " caused it to close; please report this stack trace",
                     cause);
         }
         close(SocketFailure.reason(cause));

@@ -167,7 +167,7 @@ final class Dialer {
         void giveUp() {
             done = true;
             if (opening != null && opening.connection != null) {
-                opening.connection.close("no longer wanted");
+                opening.connection.close("the connection attempt was cancelled");
             }
         }
 
@@ -180,7 +180,7 @@ final class Dialer {
 
         private void begin(List<SocketAddress> addresses) {
             if (addresses.isEmpty()) {
-                end("cannot look up " + peer.host());
+                end("cannot resolve the host name " + peer.host());
                 return;
             }
             open.addAll(addresses);
@@ -295,10 +295,12 @@ final class Dialer {
             Connection current = connection;
             if (kind != FrameKind.WELCOME || body.remaining() < 12 || current == null
                     || isWelcomed) {
-                throw new ProtocolException("a frame of kind " + kind + " in the handshake");
+                throw new ProtocolException(
+                        "received an unexpected " + kind + " frame during the handshake");
             }
             if (body.getLong() != dialing.hello.to()) {
-                throw new ProtocolException("another member answers there");
+                throw new ProtocolException(
+                        "another member answers there; check the peer's address");
             }
             isWelcomed = true;
             features = body.getInt();
@@ -340,7 +342,9 @@ final class Dialer {
                 }
                 boolean mute = reason.equals(Connection.CLOSED_BY_OTHER) && encryption.isPlain();
                 dialing.reasons.add(remote + ": " + reason
-                        + (mute ? " without an answer: it may want TLS" : ""));
+                        + (mute
+                                ? " without a response: it may want TLS, which this member does not use"
+                                : ""));
                 dialing.next();
             }
         }

@@ -57,7 +57,8 @@ final class Doorkeeper {
         try {
             return judge.admit(peer, shown);
         } catch (RuntimeException failed) {
-            return new Admission.Refused("the admission failed: " + failed);
+            return new Admission.Refused(
+                    "the check whether this peer may connect threw an exception: " + failed);
         }
     }
 

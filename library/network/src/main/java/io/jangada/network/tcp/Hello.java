@@ -69,8 +69,8 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
     /** The remaining bytes of {@code head}, followed by the size of {@code credential} and its bytes. */
     static ByteBuffer withCredential(ByteBuffer head, Bytes credential) {
         if (credential.size() > Admission.CREDENTIAL_BYTES_MAX) {
-            throw new IllegalArgumentException("a credential of " + credential.size()
-                    + " bytes, above " + Admission.CREDENTIAL_BYTES_MAX);
+            throw new IllegalArgumentException("the handshake credential has " + credential.size()
+                    + " bytes, but the limit is " + Admission.CREDENTIAL_BYTES_MAX);
         }
         ByteBuffer all = ByteBuffer.allocate(head.remaining() + Short.BYTES + credential.size())
                 .put(head).putShort((short) credential.size());
@@ -82,8 +82,9 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
     static Bytes credential(ByteBuffer body) throws ProtocolException {
         int size = body.remaining() < Short.BYTES ? -1 : body.getShort();
         if (size < 0 || size > Math.min(body.remaining(), Admission.CREDENTIAL_BYTES_MAX)) {
-            throw new ProtocolException("a credential that is cut, or longer than "
-                    + Admission.CREDENTIAL_BYTES_MAX + " bytes");
+            throw new ProtocolException(
+                    "the credential in the handshake is truncated, or longer than "
+                            + Admission.CREDENTIAL_BYTES_MAX + " bytes");
         }
         Bytes credential = Bytes.copyOf(body.slice(body.position(), size));
         body.position(body.position() + size);
@@ -93,24 +94,27 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
     /** Decodes for a member that speaks the versions up to {@code spoken}. The offer ends at the newest common version. */
     static Hello decode(ByteBuffer body, int spoken) throws ProtocolException {
         if (body.remaining() < VERSIONS_BYTES || body.getInt() != MAGIC) {
-            throw new ProtocolException("not a peer of ours");
+            throw new ProtocolException(
+                    "the connection did not start with a Jangada peer handshake");
         }
         short oldest = body.getShort();
         short newest = body.getShort();
         if (oldest > spoken || newest < FIRST) {
-            throw new ProtocolException("protocol versions " + oldest + " to " + newest
-                    + ", but this member speaks " + (spoken == FIRST ? "" : FIRST + " to ")
-                    + spoken);
+            throw new ProtocolException("the connecting peer supports protocol versions " + oldest
+                    + " to " + newest + ", but this member speaks "
+                    + (spoken == FIRST ? "" : FIRST + " to ") + spoken);
         }
         if (body.remaining() < BYTES - VERSIONS_BYTES) {
-            throw new ProtocolException("an introduction of " + body.remaining() + " bytes");
+            throw new ProtocolException("the handshake is truncated: only " + body.remaining()
+                    + " bytes follow the protocol versions");
         }
         byte kind = body.get();
         StreamKind stream = switch (kind) {
             case 1 -> StreamKind.MESSAGES;
             case 2 -> StreamKind.SNAPSHOT;
             case 3 -> StreamKind.ENTRIES;
-            default -> throw new ProtocolException("stream of unknown kind " + kind);
+            default -> throw new ProtocolException(
+                    "the handshake requests a stream of unknown kind " + kind);
         };
         int common = Math.min(newest, spoken);
         return new Hello(body.getLong(), body.getLong(), body.getLong(), stream,

@@ -40,7 +40,8 @@ final class Incoming implements Conversation {
             case HELLO, WELCOME, REFUSAL, PONG, SNAPSHOT_BEGIN, SNAPSHOT_PART, SNAPSHOT_END,
                     SNAPSHOT_ACK, SNAPSHOT_RESULT, QUESTION, ANSWER, REMOVED, CREDENTIAL ->
                 throw new ProtocolException(
-                        "a frame of kind " + kind + " in a stream of messages");
+                        "received an unexpected " + kind
+                                + " frame on a connection for Raft messages");
         }
     }
 
@@ -62,8 +63,8 @@ final class Incoming implements Conversation {
 
     static Bytes readNote(ByteBuffer body) throws ProtocolException {
         if (body.remaining() > Network.NOTE_BYTES_MAX) {
-            throw new ProtocolException("a note of " + body.remaining() + " bytes, above "
-                    + Network.NOTE_BYTES_MAX);
+            throw new ProtocolException("received a control message of " + body.remaining()
+                    + " bytes, but the limit is " + Network.NOTE_BYTES_MAX);
         }
         return Bytes.copyOf(body);
     }
@@ -84,7 +85,7 @@ final class Incoming implements Conversation {
         try {
             return MessageCodec.decode(body);
         } catch (MalformedMessageException e) {
-            throw new ProtocolException("malformed message: " + e.getMessage(), e);
+            throw new ProtocolException("received a malformed message: " + e.getMessage(), e);
         }
     }
 
@@ -116,7 +117,7 @@ final class Incoming implements Conversation {
     /** A running peer sends a ping long before this. */
     @Override
     public void idle() {
-        connection.close("nothing heard");
+        connection.close("nothing heard from the peer within the keep-alive timeout");
     }
 
     @Override

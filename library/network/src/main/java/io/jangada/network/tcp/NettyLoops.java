@@ -57,7 +57,8 @@ public final class NettyLoops {
         } catch (NoClassDefFoundError absent) {
             // No group can be of a type that this Netty lacks.
         }
-        throw new IllegalArgumentException("event loops are neither epoll nor NIO: " + loops);
+        throw new IllegalArgumentException(
+                "the Netty event loops must use epoll or NIO, but are " + loops);
     }
 
     /**

@@ -221,9 +221,10 @@ final class PeerLink {
             return false;
         }
         if (told.isEmpty()) {
-            LOG.log(System.Logger.Level.ERROR, () -> "cannot send a message of bytes=" + bytes
-                    + " to peer=" + Long.toHexString(id) + ": frames have up to "
-                    + limits.frameBytesMax());
+            LOG.log(System.Logger.Level.ERROR,
+                    () -> "dropped a message that exceeds the frame limit of "
+                            + limits.frameBytesMax() + " bytes (TcpLimits.frameBytesMax) bytes="
+                            + bytes + " peer=" + Long.toHexString(id));
         }
         return true;
     }
@@ -281,7 +282,7 @@ final class PeerLink {
             current.dialing.giveUp();
         }
         if (current != null && current.first != null) {
-            current.first.close("no longer wanted");
+            current.first.close("the connection attempt was cancelled");
         }
     }
 
@@ -557,7 +558,7 @@ final class PeerLink {
                         SNAPSHOT_END, SNAPSHOT_ACK, SNAPSHOT_RESULT, QUESTION,
                         ANSWER, REMOVED, CREDENTIAL ->
                     throw new ProtocolException(
-                            "a frame of kind " + kind + " on the way back of a stream");
+                            "received an unexpected " + kind + " frame on an outgoing connection");
             }
         }
 
@@ -566,7 +567,8 @@ final class PeerLink {
         public void idle() {
             boolean reads = self.hasSent() || drained;
             if (pinged && !reads) {
-                self.close("nothing heard for " + limits.times().keepAliveMillis() + " ms");
+                self.close("nothing heard for " + limits.times().keepAliveMillis()
+                        + " ms from the peer");
                 return;
             }
             if (!pinged) {

@@ -84,7 +84,8 @@ final class SnapshotReceive implements Conversation {
         } else if (inPlace && kind == FrameKind.SNAPSHOT_END && body.remaining() == 8) {
             end(body.getLong());
         } else {
-            throw new ProtocolException("a frame of kind " + kind + " out of place in a snapshot");
+            throw new ProtocolException(
+                    "received an unexpected " + kind + " frame during a snapshot transfer");
         }
     }
 
@@ -96,8 +97,8 @@ final class SnapshotReceive implements Conversation {
         Message message = Incoming.decode(body);
         if (!(message instanceof Message.InstallSnapshot header) || totalBytes < 0
                 || header.to() != identity.memberId() || !Incoming.maySay(from, header)) {
-            throw new ProtocolException("a snapshot of " + totalBytes + " bytes offered by "
-                    + message);
+            throw new ProtocolException("received an invalid offer of a snapshot of " + totalBytes
+                    + " bytes: " + message);
         }
         task(() -> open(new SnapshotOffer(header, totalBytes, contentId)));
     }
@@ -107,8 +108,9 @@ final class SnapshotReceive implements Conversation {
         int size = body.remaining();
         if (position != received || size > totalBytes - received
                 || received + size - written > windowBytes) {
-            throw new ProtocolException("snapshot part [" + position + ", " + (position + size)
-                    + ") of " + totalBytes + " after " + received + ", written " + written);
+            throw new ProtocolException("the snapshot part [" + position + ", " + (position + size)
+                    + ") is out of order or too large: of " + totalBytes + " bytes, " + received
+                    + " were received and " + written + " written");
         }
         received += size;
         Bytes part = Bytes.copyOf(body);
@@ -117,7 +119,9 @@ final class SnapshotReceive implements Conversation {
 
     private void end(long total) throws ProtocolException {
         if (total != totalBytes || received != totalBytes) {
-            throw new ProtocolException("snapshot ends at " + received + " of " + totalBytes);
+            throw new ProtocolException(
+                    "the sender finished the snapshot at an unexpected size: received " + received
+                            + " of " + totalBytes + " bytes");
         }
         ended = true;
         task(this::complete);
@@ -146,7 +150,8 @@ final class SnapshotReceive implements Conversation {
 
     private void start(long position) throws IOException {
         if (position < 0 || position > totalBytes) {
-            throw new IOException("a beginning at " + position + " of " + totalBytes);
+            throw new IOException("cannot resume at byte " + position + " of a snapshot of "
+                    + totalBytes + " bytes");
         }
         onLoop(() -> {
             started = true;
@@ -171,14 +176,15 @@ final class SnapshotReceive implements Conversation {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.log(System.Logger.Level.DEBUG, "a snapshot's task came after the end", e);
+            LOG.log(System.Logger.Level.DEBUG,
+                    "skipped a step of a snapshot transfer, because this member is stopping", e);
         }
     }
 
     private void answer(boolean accepted, String reason) {
         LOG.log(levels.of(accepted ? System.Logger.Level.INFO : System.Logger.Level.WARNING, group),
-                () -> "snapshot bytes=" + totalBytes + " from peer=" + Long.toHexString(from)
-                        + ": " + reason);
+                () -> "incoming snapshot: " + reason + " bytes=" + totalBytes + " peer="
+                        + Long.toHexString(from));
         onLoop(() -> {
             over = true;
             ended = true;
@@ -190,7 +196,7 @@ final class SnapshotReceive implements Conversation {
     @Override
     public void idle() {
         if (!ended || over) {
-            connection.close("no progress");
+            connection.close("the transfer timed out after no progress");
         }
     }
 
@@ -213,14 +219,15 @@ final class SnapshotReceive implements Conversation {
         try {
             Optional<SnapshotSink> opened = listener.openSnapshot(group, from, offer);
             if (opened.isEmpty()) {
-                answer(false, "not wanted");
+                answer(false,
+                        "declined, because this member does not need it or cannot use it now");
                 return;
             }
             sink = opened.get();
             start(opened.get().position());
         } catch (IOException | RuntimeException e) {
-            abort("no place for it: " + e);
-            answer(false, "no place for it: " + e);
+            abort("cannot start to store the snapshot: " + e);
+            answer(false, "cannot start to store the snapshot: " + e);
         }
     }
 
@@ -233,8 +240,8 @@ final class SnapshotReceive implements Conversation {
             open.write(position, part);
             acknowledge(position + part.size());
         } catch (IOException | RuntimeException e) {
-            abort("cannot write: " + e);
-            answer(false, "cannot write: " + e);
+            abort("cannot write the snapshot: " + e);
+            answer(false, "cannot write the snapshot: " + e);
         }
     }
 
@@ -246,10 +253,13 @@ final class SnapshotReceive implements Conversation {
         try {
             boolean accepted = open.complete();
             sink = null;
-            answer(accepted, accepted ? "received" : "not accepted");
+            answer(accepted,
+                    accepted
+                            ? "received"
+                            : "transferred completely, but not accepted by this member");
         } catch (IOException | RuntimeException e) {
-            abort("cannot complete: " + e);
-            answer(false, "cannot complete: " + e);
+            abort("cannot verify and store the snapshot: " + e);
+            answer(false, "cannot verify and store the snapshot: " + e);
         }
     }
 
@@ -258,7 +268,8 @@ final class SnapshotReceive implements Conversation {
         sink = null;
         if (open != null) {
             LOG.log(System.Logger.Level.WARNING,
-                    () -> "snapshot from peer=" + Long.toHexString(from) + " aborted: " + reason);
+                    () -> "incoming snapshot aborted: " + reason + " peer="
+                            + Long.toHexString(from));
             open.abort();
         }
     }

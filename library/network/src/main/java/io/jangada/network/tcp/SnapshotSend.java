@@ -125,8 +125,9 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
         connection = established;
         long bytes = MessageCodec.encodedBytes(message);
         if (finished || bytes > limits.frameBytesMax() - Frame.HEAD_BYTES - 2 * Long.BYTES) {
-            established.close("no longer wanted");
-            finish(false, "the snapshot's message has " + bytes + " bytes");
+            established.close("the snapshot transfer was cancelled");
+            finish(false, "the snapshot's Raft message has " + bytes
+                    + " bytes, which exceeds the frame limit");
             return this;
         }
         if (established.compression() == Compression.DEFLATE) {
@@ -149,11 +150,15 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
     public void frame(FrameKind kind, long ofGroup, ByteBuffer body) throws ProtocolException {
         if (kind == FrameKind.SNAPSHOT_RESULT && body.remaining() == 1) {
             boolean accepted = body.get() == 1;
-            finish(accepted, accepted ? "delivered" : "refused by the peer");
+            finish(accepted,
+                    accepted
+                            ? "delivered"
+                            : "refused by the peer; see the peer's log for the reason");
         } else if (kind == FrameKind.SNAPSHOT_ACK && body.remaining() == 16) {
             acknowledged(body.getLong(), body.getLong());
         } else {
-            throw new ProtocolException("a frame of kind " + kind + " in answer to a snapshot");
+            throw new ProtocolException(
+                    "received an unexpected " + kind + " frame in response to a snapshot");
         }
     }
 
@@ -162,15 +167,17 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
             sent = position;
             acked = position;
             if (position > 1) { // A set of files always begins at byte 1.
-                LOG.log(System.Logger.Level.INFO, () -> "snapshot index="
-                        + message.snapshot().index() + " to peer="
-                        + Long.toHexString(message.to()) + " goes on at byte=" + position);
+                LOG.log(System.Logger.Level.INFO,
+                        () -> "resuming an interrupted snapshot transfer index="
+                                + message.snapshot().index() + " peer="
+                                + Long.toHexString(message.to()) + " byte=" + position);
             }
         }
         if (position < 0 || position < acked || position > sent || position > totalBytes
                 || windowBytes < 1) {
-            throw new ProtocolException("snapshot acknowledged up to " + position + " of " + sent
-                    + " with window " + windowBytes);
+            throw new ProtocolException(
+                    "the peer sent an invalid acknowledgement for byte " + position + " of the "
+                            + sent + " bytes sent, with a window of " + windowBytes + " bytes");
         }
         acked = position;
         TcpLimits.Snapshots bounds = limits.snapshots();
@@ -233,7 +240,9 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
     private String fill(long position, ByteBuffer part) {
         try {
             source.read(position, part);
-            return part.hasRemaining() ? "the source ends early, near byte " + position : "";
+            return part.hasRemaining()
+                    ? "the snapshot's data is shorter than its declared size, near byte " + position
+                    : "";
         } catch (IOException | RuntimeException e) {
             // The application provides the source, so its exceptions only end this transfer.
             return "cannot read the snapshot: " + e;
@@ -269,7 +278,8 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
 
     @Override
     public void idle() {
-        finish(false, "no progress for " + limits.times().snapshotStallMillis() + " ms");
+        finish(false, "the transfer timed out after no progress for "
+                + limits.times().snapshotStallMillis() + " ms");
     }
 
     @Override
@@ -283,8 +293,8 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
         }
         finished = true;
         LOG.log(levels.of(success ? System.Logger.Level.INFO : System.Logger.Level.WARNING, group),
-                () -> "snapshot index=" + message.snapshot().index() + " bytes=" + totalBytes
-                        + " to peer=" + Long.toHexString(message.to()) + ": " + reason);
+                () -> "outgoing snapshot: " + reason + " index=" + message.snapshot().index()
+                        + " bytes=" + totalBytes + " peer=" + Long.toHexString(message.to()));
         Connection current = connection;
         if (current != null) {
             current.close(reason);

@@ -10,7 +10,7 @@ package io.jangada.network.tcp;
 public record TcpIdentity(long clusterId, long memberId) {
     public TcpIdentity {
         if (memberId == 0) {
-            throw new IllegalArgumentException("member id 0 means nobody");
+            throw new IllegalArgumentException("the member ID must not be 0");
         }
     }
 }

@@ -53,7 +53,7 @@ public final class TcpInquiry {
     /** As {@link #ask}, and asks for the member's credential too. */
     public CompletableFuture<Reply> askWithCredential(HostPort address, long group) {
         CompletableFuture<Reply> answer = CompletableFuture
-                .failedFuture(new IOException("cannot look up " + address.host()));
+                .failedFuture(new IOException("cannot resolve the host name " + address.host()));
         for (SocketAddress place : Names.SYSTEM.all(address,
                 SocketTypes.of(runtime.loops()))) {
             answer = answer.exceptionallyCompose(failed -> ask(place, address, group));
@@ -90,7 +90,7 @@ public final class TcpInquiry {
                 .send(FrameKind.QUESTION, group, ByteBuffer.allocate(1)));
         int millis = limits.times().handshakeMillis();
         ChannelTimers.schedule(connection.channel(),
-                () -> connection.close("no answer within " + millis + " ms"), millis,
+                () -> connection.close("no response within " + millis + " ms"), millis,
                 TimeUnit.MILLISECONDS);
     }
 
@@ -113,7 +113,8 @@ public final class TcpInquiry {
                 return;
             }
             if (kind != FrameKind.ANSWER) {
-                throw new ProtocolException("a frame of kind " + kind + " for an answer");
+                throw new ProtocolException(
+                        "received an unexpected " + kind + " frame instead of a response");
             }
             future.complete(new Reply(Bytes.copyOf(body), credential));
         }

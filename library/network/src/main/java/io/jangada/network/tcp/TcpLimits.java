@@ -29,14 +29,15 @@ public record TcpLimits(int frameBytesMax, Queue queue, int connectionsMax, Snap
             requirePowerOfTwo("messagesMax", messagesMax);
             requirePowerOfTwo("urgentMax", urgentMax);
             if (bytesMax < 1) {
-                throw new IllegalArgumentException("bytesMax " + bytesMax + " is below 1");
+                throw new IllegalArgumentException(
+                        "bytesMax is " + bytesMax + ", must be at least 1");
             }
         }
 
         private static void requirePowerOfTwo(String name, int value) {
             if (value < 8 || Integer.bitCount(value) != 1) {
                 throw new IllegalArgumentException(
-                        name + " " + value + " is not a power of two from 8 on");
+                        name + " is " + value + ", must be a power of two and at least 8");
             }
         }
     }
@@ -90,13 +91,14 @@ public record TcpLimits(int frameBytesMax, Queue queue, int connectionsMax, Snap
 
     public TcpLimits {
         if (frameBytesMax < 1024 || frameBytesMax > FRAME_BYTES_MAX || connectionsMax < 1) {
-            throw new IllegalArgumentException("frameBytesMax " + frameBytesMax
-                    + " is not in [1024, " + FRAME_BYTES_MAX + "], or connectionsMax "
-                    + connectionsMax + " below 1");
+            throw new IllegalArgumentException("frameBytesMax (" + frameBytesMax
+                    + ") must be between 1024 and " + FRAME_BYTES_MAX + ", and connectionsMax ("
+                    + connectionsMax + ") must be at least 1");
         }
         if (snapshots.chunkBytes() < 1 || snapshots.chunkBytes() > frameBytesMax - 64) {
             throw new IllegalArgumentException(
-                    "chunkBytes " + snapshots.chunkBytes() + " does not fit a frame");
+                    "chunkBytes is " + snapshots.chunkBytes() + ", must be between 1 and "
+                            + (frameBytesMax - 64) + " to fit into a frame");
         }
         // The rate must allow one part of each snapshot in half the stall limit, so that a slow
         // transfer does not count as stalled.
@@ -104,8 +106,9 @@ public record TcpLimits(int frameBytesMax, Queue queue, int connectionsMax, Snap
                 / times.snapshotStallMillis();
         long rate = snapshots.bytesPerSecondMax();
         if (rate != 0 && rate < rateMin) {
-            throw new IllegalArgumentException("bytesPerSecondMax " + rate + " is below "
-                    + rateMin + ", at which snapshots would count as stalled");
+            throw new IllegalArgumentException(
+                    "bytesPerSecondMax is " + rate + ", must be 0 (no limit) or at least " + rateMin
+                            + ", because slower snapshot transfers would count as stalled");
         }
     }
 

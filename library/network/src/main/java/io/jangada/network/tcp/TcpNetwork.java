@@ -122,7 +122,8 @@ public final class TcpNetwork implements Network {
     @Override
     public synchronized void start(NetworkListener listener) throws ListenException {
         if (this.listener != null || closed) {
-            throw new IllegalStateException("started or closed before");
+            throw new IllegalStateException(
+                    "cannot start the network: it was already started or closed");
         }
         var accepting = new Acceptor(identity, limits, runtime, channels, new KnownPeers(),
                 listener, options);
@@ -146,7 +147,8 @@ public final class TcpNetwork implements Network {
     public void sendNote(long peer, Bytes note) {
         if (note.size() > NOTE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a note of " + note.size() + " bytes, above " + NOTE_BYTES_MAX);
+                    "a control message of " + note.size() + " bytes exceeds the limit of "
+                            + NOTE_BYTES_MAX + " bytes");
         }
         PeerLink link = links.get(peer);
         if (link != null) {
@@ -244,7 +246,7 @@ public final class TcpNetwork implements Network {
     public synchronized void updatePeer(PeerAddress peer) {
         if (peer.id() == identity.memberId()) {
             throw new IllegalArgumentException(
-                    "member " + Long.toHexString(peer.id()) + " is no peer of itself");
+                    "member " + Long.toHexString(peer.id()) + " cannot be added as its own peer");
         }
         if (removed.remove(peer.id())) {
             refused = Set.copyOf(removed);

@@ -25,8 +25,8 @@ final class AuthorityLimits {
         // Below 0 if the certificate's format is too old for this field.
         int betweenMax = authority.getBasicConstraints();
         if (betweenMax >= 0 && between > betweenMax) {
-            throw new CertificateException(name(authority) + " allows " + betweenMax
-                    + " authorities below it, not " + between);
+            throw new CertificateException(name(authority) + " allows at most " + betweenMax
+                    + " intermediate CAs below it, but the chain has " + between);
         }
         if (authority.getExtensionValue(NAME_CONSTRAINTS) != null) {
             requireCheckable(authority);

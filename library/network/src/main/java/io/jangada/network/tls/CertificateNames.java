@@ -46,10 +46,10 @@ public final class CertificateNames {
         }
         if (!hostnames.isEmpty()
                 && hostnames.stream().noneMatch(host -> isFor(host, certificate))) {
-            throw new CertificateException("the certificate of "
-                    + certificate.getSubjectX500Principal()
-                    + " is for none of the allowed host names"
-                    + " (in etcd's words: client certificate authentication failed)");
+            throw new CertificateException(
+                    "the certificate of " + certificate.getSubjectX500Principal()
+                            + " is not valid for any of the allowed host names (in etcd's words:"
+                            + " client certificate authentication failed)");
         }
     }
 
@@ -111,11 +111,11 @@ public final class CertificateNames {
                     .filter(name -> (int) name.get(0) == SAN_DNS
                             || (int) name.get(0) == SAN_ADDRESS)
                     .map(name -> String.valueOf(name.get(1))).toList();
-            throw new CertificateException("the certificate of "
-                    + certificate.getSubjectX500Principal() + " is not for " + host
-                    + (names.isEmpty()
-                            ? ": it has no alternative names"
-                            : ", only for " + String.join(", ", names)));
+            throw new CertificateException(
+                    "the certificate of " + certificate.getSubjectX500Principal()
+                            + " is not valid for " + host + (names.isEmpty()
+                                    ? ": it has no alternative names"
+                                    : ", only for " + String.join(", ", names)));
         }
     }
 

@@ -29,7 +29,8 @@ abstract class EngineTrustManager extends X509ExtendedTrustManager {
      * unknown.
      */
     private static CertificateException withoutEngine() {
-        return new CertificateException("it is not known which host was dialed");
+        return new CertificateException(
+                "cannot verify the certificate's host name without an SSLEngine");
     }
 
     @Override

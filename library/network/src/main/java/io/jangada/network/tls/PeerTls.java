@@ -36,7 +36,8 @@ public record PeerTls(Path certificateFile, Path keyFile, PeerTrust trust,
         boolean rules = !allowedCommonNames.isEmpty() || !allowedHostnames.isEmpty();
         if (rules && !trust.provesDialers()) {
             throw new IllegalArgumentException(
-                    "allowed names need peers that show certificates: trust is " + trust);
+                    "allowed common names and host names require mutual TLS, but trust is "
+                            + trust);
         }
     }
 

@@ -82,7 +82,7 @@ public final class SelfSigned {
                     PemBlock.text(PemBlock.PRIVATE_KEY, pair.getPrivate().getEncoded()));
             write(tls.certificateFile(), PemBlock.text(PemBlock.CERTIFICATE, certificate));
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot make a certificate: " + e.getMessage(), e);
+            throw new IOException("cannot create a self-signed certificate: " + e.getMessage(), e);
         }
     }
 

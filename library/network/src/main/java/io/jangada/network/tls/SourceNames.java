@@ -36,9 +36,8 @@ final class SourceNames {
                 || leadsBack(address, hosts, reverse)) {
             return;
         }
-        throw new CertificateException("the certificate of "
-                + certificate.getSubjectX500Principal() + " is not for " + address
-                + ", where the connection comes from");
+        throw new CertificateException("the certificate of " + certificate.getSubjectX500Principal()
+                + " is not valid for " + address + ", the source address of the connection");
     }
 
     private static boolean leadsTo(String host, String address) {

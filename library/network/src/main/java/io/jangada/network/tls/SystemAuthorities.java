@@ -86,7 +86,7 @@ final class SystemAuthorities {
             return Optional.of(TlsFiles.certificate(der));
         } catch (CertificateException malformed) {
             System.getLogger(SystemAuthorities.class.getName()).log(System.Logger.Level.WARNING,
-                    "an authority of the system cannot be read, and is ignored", malformed);
+                    "ignoring an unreadable CA certificate in the system's trust store", malformed);
             return Optional.empty();
         }
     }

@@ -70,7 +70,8 @@ public record TlsClient(Optional<Path> authorityFile, Optional<KeyFiles> keys, T
             context.init(shown, trusted, null);
             return context;
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("this JDK has no TLS", missing);
+            throw new IllegalStateException(
+                    "cannot initialize TLS with this JDK; check its security providers", missing);
         }
     }
 

@@ -152,10 +152,11 @@ public final class TlsContexts {
         Path certificate = tls.certificateFile();
         return loaded.check(
                 () -> LOG.log(System.Logger.Level.INFO,
-                        "TLS files read again certificate=" + certificate),
+                        "reloaded the TLS files certificate=" + certificate),
                 reason -> LOG.log(System.Logger.Level.WARNING,
-                        () -> "TLS files have changed and are no good,"
-                                + " the former ones stay in use: " + reason));
+                        () -> "TLS files have changed and are no good;"
+                                + " the previous certificates stay in use until you fix the files: "
+                                + reason));
     }
 
     /**
@@ -214,9 +215,10 @@ public final class TlsContexts {
     private static void warnIfExpired(PeerTls tls, X509Certificate certificate,
             InstantSource clock) {
         if (certificate.getNotAfter().toInstant().isBefore(clock.instant())) {
-            LOG.log(System.Logger.Level.WARNING, () -> "the certificate in "
-                    + tls.certificateFile() + " has expired, peers will refuse it; notAfter="
-                    + certificate.getNotAfter().toInstant());
+            LOG.log(System.Logger.Level.WARNING,
+                    () -> "the certificate in " + tls.certificateFile()
+                            + " has expired, peers will refuse it until you renew it; notAfter="
+                            + certificate.getNotAfter().toInstant());
         }
     }
 

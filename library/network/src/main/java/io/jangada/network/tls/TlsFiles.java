@@ -39,7 +39,7 @@ final class TlsFiles {
             throw new TlsFileException(file, "not a certificate: " + e.getMessage(), e);
         }
         if (certificates.isEmpty()) {
-            throw new TlsFileException(file, "no certificate in it");
+            throw new TlsFileException(file, "the file contains no certificate");
         }
         logUnread(file, content.apparentCount("CERTIFICATE|PKCS7"), certificates.size(),
                 PemBlock.CERTIFICATE);
@@ -50,12 +50,9 @@ final class TlsFiles {
     private static void logUnread(Path file, long apparentCount, int readCount, String type) {
         if (apparentCount > readCount) {
             LOG.log(System.Logger.Level.ERROR,
-                    () -> "a part of a file for TLS is ignored: each block"
-                            + " must be ASCII text between the lines -----BEGIN " + type
-                            + "----- and -----END "
-                            + type + "----- file=\"" + file + "\" blocks=" + apparentCount
-                            + " read="
-                            + readCount);
+                    () -> "a part of a file for TLS is ignored: each block must be ASCII text between the lines"
+                            + " -----BEGIN " + type + "----- and -----END " + type + "----- file=\""
+                            + file + "\" blocks=" + apparentCount + " read=" + readCount);
         }
     }
 
@@ -87,8 +84,8 @@ final class TlsFiles {
                 certificates.add(ByteBuffer.wrap(block.content()));
             } catch (IOException damaged) {
                 LOG.log(System.Logger.Level.WARNING,
-                        () -> "a damaged certificate is ignored file=\""
-                                + file + "\" reason=\"" + damaged.getMessage() + '"');
+                        () -> "a corrupt certificate is ignored file=\"" + file + "\" reason=\""
+                                + damaged.getMessage() + '"');
             }
         }
         return certificates;
@@ -134,11 +131,12 @@ final class TlsFiles {
                 factory.generateCRLs(content.stream()).forEach(one -> lists.add((X509CRL) one));
             }
         } catch (IOException | CertificateException | CRLException e) {
-            throw new TlsFileException(file, "not a list of revoked certificates: "
-                    + e.getMessage(), e);
+            throw new TlsFileException(file,
+                    "not a certificate revocation list (CRL): " + e.getMessage(), e);
         }
         if (lists.isEmpty()) {
-            throw new TlsFileException(file, "no list of revoked certificates in it");
+            throw new TlsFileException(file,
+                    "the file contains no certificate revocation list (CRL)");
         }
         logUnread(file, content.apparentCount("CRL|PKCS7"), lists.size(), CRL);
         return List.copyOf(lists);
@@ -149,7 +147,7 @@ final class TlsFiles {
         // The same file may also have curve parameters or a certificate.
         PemBlock block = read(file).blocks().stream()
                 .filter(PemBlock::isPrivateKey).findFirst()
-                .orElseThrow(() -> new TlsFileException(file, "no private key in it"));
+                .orElseThrow(() -> new TlsFileException(file, "the file contains no private key"));
         try {
             return KeyDecoder.privateKey(block);
         } catch (IOException e) {

@@ -94,11 +94,11 @@ record TlsMaterial(Shown acceptor, Shown dialer, List<X509Certificate> authoriti
                 return;
             }
         } catch (GeneralSecurityException e) {
-            throw new TlsFileException(keyFile, "not the key of the certificate in "
+            throw new TlsFileException(keyFile, "the private key does not match the certificate in "
                     + files.certificateFile() + ": " + e.getMessage(), e);
         }
-        throw new TlsFileException(keyFile, "not the key of the certificate in "
-                + files.certificateFile());
+        throw new TlsFileException(keyFile,
+                "the private key does not match the certificate in " + files.certificateFile());
     }
 
     private static String algorithm(PrivateKey key) {

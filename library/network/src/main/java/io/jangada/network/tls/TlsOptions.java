@@ -54,7 +54,7 @@ public record TlsOptions(List<String> versions, List<String> cipherSuites,
         revocationFiles = List.copyOf(revocationFiles);
         dialerKeys = List.copyOf(dialerKeys);
         if (versions.isEmpty()) {
-            throw new IllegalArgumentException("no version of TLS");
+            throw new IllegalArgumentException("at least one TLS version must be enabled");
         }
     }
 

@@ -138,8 +138,9 @@ final class TrustedPaths {
     private static void requireInDate(X509Certificate certificate, Instant now)
             throws CertificateException {
         if (now.isAfter(certificate.getNotAfter().toInstant())) {
-            throw because(new CertificateExpiredException(name(certificate) + " has expired at "
-                    + certificate.getNotAfter().toInstant()), BasicReason.EXPIRED);
+            throw because(new CertificateExpiredException(
+                    name(certificate) + " expired at " + certificate.getNotAfter().toInstant()),
+                    BasicReason.EXPIRED);
         }
         if (now.isBefore(certificate.getNotBefore().toInstant())) {
             throw because(new CertificateNotYetValidException(name(certificate)
@@ -158,8 +159,8 @@ final class TrustedPaths {
     private static void requireUse(X509Certificate certificate, Role role)
             throws CertificateException {
         if (!role.isAllowed(certificate)) {
-            throw new CertificateException(name(certificate) + " is not for " + role.plural
-                    + ", by its extended key usage");
+            throw new CertificateException(name(certificate) + " is not valid for " + role.plural
+                    + ", according to its extended key usage");
         }
     }
 
@@ -201,9 +202,9 @@ final class TrustedPaths {
             }
         }
         X509Certificate last = chain[chain.length - 1];
-        CertificateException unknown = new CertificateException(name(chain[0])
-                + " leads to no trusted authority: the last issuer is "
-                + last.getIssuerX500Principal());
+        CertificateException unknown = new CertificateException(
+                name(chain[0]) + " is not signed by a trusted CA: the last issuer is "
+                        + last.getIssuerX500Principal());
         if (noPath != null) {
             unknown.addSuppressed(noPath);
         }
@@ -255,7 +256,8 @@ final class TrustedPaths {
                 throws CertPathValidatorException {
             if (looked.incrementAndGet() > LOOKS_MAX) {
                 throw new CertPathValidatorException(
-                        "no path after " + LOOKS_MAX + " certificates were tried");
+                        "found no chain to a trusted CA after trying " + LOOKS_MAX
+                                + " certificates");
             }
             try {
                 requireUse((X509Certificate) certificate, role);

@@ -52,12 +52,13 @@ class BodyInflaterTest {
     void aSizeBeyondWhatIsAllowedOrPossibleIsRefusedBeforeItIsAllocated() {
         ByteBuffer deflated = deflated(ByteBuffer.allocate(BYTES_MAX));
         assertThatThrownBy(() -> inflater.inflate(deflated.duplicate(), BYTES_MAX - 1))
-                .isInstanceOf(ProtocolException.class).hasMessageContaining("allowed");
+                .isInstanceOf(ProtocolException.class)
+                .hasMessageContaining("invalid uncompressed size");
         for (int size : new int[]{Integer.MAX_VALUE, 1032 * 16 + 1, 0, -1}) {
             ByteBuffer bomb = ByteBuffer.allocate(20).putInt(0, size);
             assertThatThrownBy(() -> inflater.inflate(bomb, Integer.MAX_VALUE - 1))
                     .as("%s", size).isInstanceOf(ProtocolException.class)
-                    .hasMessageContaining("allowed");
+                    .hasMessageContaining("invalid uncompressed size");
         }
     }
 
@@ -91,7 +92,7 @@ class BodyInflaterTest {
                 assertThat(inflater.inflate(deflated, BYTES_MAX).remaining())
                         .as("seed %s run %s", seed, run).isLessThanOrEqualTo(BYTES_MAX);
             } catch (ProtocolException refused) {
-                assertThat(refused).hasMessageContaining("deflated");
+                assertThat(refused).hasMessageContaining("compress");
             }
         }
     }

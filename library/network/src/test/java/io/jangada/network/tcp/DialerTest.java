@@ -83,7 +83,7 @@ class DialerTest {
     @Test
     void aNameIsLookedUpAtEachAttempt() throws Exception {
         PeerLink link = open(Members.LIMITS);
-        awaitFailure(link, "cannot look up " + NAME);
+        awaitFailure(link, "cannot resolve the host name " + NAME);
         addresses = new String[]{NOBODYS};
         awaitFailure(link, NOBODYS);
         addresses = new String[]{"127.0.0.1"};

@@ -112,7 +112,7 @@ class FrameFuzzTest {
 
         assertThat(Allocation.bytes() - before).isLessThan(256 << 10);
         assertThat(outcome.reason()).contains("a frame of " + Integer.toUnsignedString(length)
-                + " bytes, where 14 to 4096 are allowed");
+                + " bytes, but only 14 to 4096 are allowed");
     }
 
     @ParameterizedTest

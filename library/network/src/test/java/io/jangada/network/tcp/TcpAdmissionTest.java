@@ -89,7 +89,7 @@ class TcpAdmissionTest {
     void failureOfTheAdmissionRefuses() throws Exception {
         assertThat(failure(start(1, true, id -> ADMITTED), start(2, true, peer -> {
             throw new IllegalStateException("broken");
-        }))).contains("the admission failed").contains("broken");
+        }))).contains("the check whether this peer may connect threw").contains("broken");
     }
 
     @Test
@@ -149,10 +149,11 @@ class TcpAdmissionTest {
         }
         ByteBuffer cut = hello.encoded();
         assertThatThrownBy(() -> Hello.decode(cut.limit(cut.limit() - 1), Hello.CREDENTIALS))
-                .hasMessage("a credential that is cut, or longer than 448 bytes");
+                .hasMessage(
+                        "the credential in the handshake is truncated, or longer than 448 bytes");
         assertThatThrownBy(() -> Hello.withCredential(ByteBuffer.allocate(0),
                 Bytes.wrap(new byte[longest.size() + 1])))
-                .hasMessage("a credential of 449 bytes, above 448");
+                .hasMessage("the handshake credential has 449 bytes, but the limit is 448");
     }
 
     @Test

@@ -161,7 +161,7 @@ class TcpBadPeersTest {
                 refused.send(FrameKind.HELLO, SNAPSHOT.encoded());
                 RawPeer.Received answer = refused.receive();
                 assertThat(answer.kind()).isEqualTo(FrameKind.REFUSAL);
-                assertThat(answer.text()).isEqualTo("busy with other snapshots");
+                assertThat(answer.text()).isEqualTo("the receiver is busy with other snapshots");
             }
             threeIsWell();
         } finally {

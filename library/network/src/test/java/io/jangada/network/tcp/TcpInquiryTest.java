@@ -39,7 +39,8 @@ class TcpInquiryTest {
     void unknownGroupAndClosedPortFailWithTheReason() throws Exception {
         Member one = members.start(1);
         HostPort gone = one.address();
-        assertThatThrownBy(() -> ask(gone, 3)).hasMessageContaining("group 3 is not here");
+        assertThatThrownBy(() -> ask(gone, 3))
+                .hasMessageContaining("group 3 is not running on this host");
         one.network().close();
         assertThatThrownBy(() -> ask(gone, 3)).hasMessageContaining("onnection refused")
                 .cause().message().doesNotContain("Exception");

@@ -495,7 +495,7 @@ class TcpNetworkTest {
 
         assertThat(RecordingListener.next(one.heard().unreachable)).isEqualTo(2);
         assertThat(one.network().stats().get(0).connection().lastFailure())
-                .contains("cannot look up " + tooLong);
+                .contains("cannot resolve the host name " + tooLong);
     }
 
     @Test

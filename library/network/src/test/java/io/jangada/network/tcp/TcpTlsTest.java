@@ -158,7 +158,7 @@ class TcpTlsTest {
         refuses(one, options(stranger.mutual("other", HOST)),
                 "not accepted", "certificate");
         refuses(one, options(authority.mutual("elsewhere", "10.1.2.3")),
-                "is not for 127.0.0.1, only for 10.1.2.3", "");
+                "is not valid for 127.0.0.1, only for 10.1.2.3", "");
         refuses(one, TcpOptions.PLAIN, "closed the connection in the TLS handshake",
                 "it may want TLS");
 
@@ -177,7 +177,7 @@ class TcpTlsTest {
         none.network().addPeer(Members.peer(1, one.address()));
         one.network().addPeer(Members.peer(2, none.address()));
 
-        assertThat(failure(none, 1)).contains("it wants a certificate");
+        assertThat(failure(none, 1)).contains("it requires a certificate");
         reaches(one, none, 2);
         assertThat(one.heard().received).isEmpty();
     }
@@ -209,7 +209,7 @@ class TcpTlsTest {
 
         reaches(one, two, 2);
         reaches(two, one, 1);
-        assertThat(failure(one, 3)).contains("none of the allowed host names");
+        assertThat(failure(one, 3)).contains("not valid for any of the allowed host names");
         assertThat(failure(three, 1)).contains("refuses this end's certificate");
     }
 

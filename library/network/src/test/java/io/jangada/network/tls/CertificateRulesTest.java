@@ -81,14 +81,14 @@ class CertificateRulesTest {
         accepted("any use",
                 Wish.of(key, HOST).with(extended(KeyPurposeId.anyExtendedKeyUsage)));
         row("servers", Wish.of(key, HOST).with(extended(KeyPurposeId.id_kp_serverAuth)), HOST,
-                ACCEPTED, "is not for clients");
+                ACCEPTED, "is not valid for clients");
         row("clients", Wish.of(key, HOST).with(extended(KeyPurposeId.id_kp_clientAuth)), HOST,
-                "is not for servers", ACCEPTED);
+                "is not valid for servers", ACCEPTED);
         row("programs", Wish.of(key, HOST).with(extended(KeyPurposeId.id_kp_codeSigning)), HOST,
-                "is not for servers", "is not for clients");
+                "is not valid for servers", "is not valid for clients");
         row("unknown extension", Wish.of(key, HOST)
                 .with(Wish.extension(new ASN1ObjectIdentifier("1.2.3.4"), DERNull.INSTANCE)),
-                HOST, "leads to no trusted authority", "leads to no trusted authority");
+                HOST, "is not signed by a trusted CA", "is not signed by a trusted CA");
     }
 
     private void names() throws Exception {
@@ -96,22 +96,24 @@ class CertificateRulesTest {
         row("underscore and port", Wish.of(key, "etcd_1"), "etcd_1:2379", ACCEPTED, ACCEPTED);
         row("star", Wish.of(key, "*.example"), "a.example", ACCEPTED, ACCEPTED);
         row("dot", Wish.of(key, "a.example"), "a.example.", ACCEPTED, ACCEPTED);
-        row("star for two", Wish.of(key, "*.example"), "a.b.example", "is not for a.b.example",
+        row("star for two", Wish.of(key, "*.example"), "a.b.example",
+                "is not valid for a.b.example",
                 ACCEPTED);
         row("another name", Wish.of(key, "b.example"), "a.example",
-                "is not for a.example, only for b.example", ACCEPTED);
-        row("another address", Wish.of(key, "10.0.0.1"), HOST, "is not for 127.0.0.1", ACCEPTED);
+                "is not valid for a.example, only for b.example", ACCEPTED);
+        row("another address", Wish.of(key, "10.0.0.1"), HOST, "is not valid for 127.0.0.1",
+                ACCEPTED);
         row("localhost", Wish.of(key), "localhost", "it has no alternative names", ACCEPTED);
     }
 
     private void times() throws Exception {
-        row("expired", Wish.of(key, HOST).between(-20_000, -10_000), HOST, "has expired",
-                "has expired");
+        row("expired", Wish.of(key, HOST).between(-20_000, -10_000), HOST, "expired at",
+                "expired at");
         row("early", Wish.of(key, HOST).between(20_000, 30_000), HOST, "is not valid before",
                 "is not valid before");
         TestAuthority old = TestAuthority.expired(directory, "old");
-        row("of old", old, old.file(), Wish.of(key, HOST), HOST, "CN=old has expired",
-                "CN=old has expired");
+        row("of old", old, old.file(), Wish.of(key, HOST), HOST, "CN=old expired at",
+                "CN=old expired at");
     }
 
     /* The limits of a directly trusted authority that another authority has signed. */
@@ -135,17 +137,17 @@ class CertificateRulesTest {
         TestAuthority below = narrow.below("below-narrow", Wish.of(own)
                 .with(Wish.extension(Extension.basicConstraints, new BasicConstraints(true))));
         row("one too deep", below, trusted, Wish.of(key, "a.example"), "a.example",
-                "allows 0 authorities", "allows 0 authorities");
+                "allows at most 0 intermediate CAs", "allows at most 0 intermediate CAs");
     }
 
     private void paths() throws Exception {
         TestAuthority stranger = new TestAuthority(directory, "stranger");
         row("strange", stranger, authority.file(), Wish.of(key, HOST), HOST,
-                "leads to no trusted authority", "leads to no trusted authority");
+                "is not signed by a trusted CA", "is not signed by a trusted CA");
         Path elsewhere = Files.createDirectories(directory.resolve("elsewhere"));
         TestAuthority namesake = new TestAuthority(elsewhere, "authority");
         row("of a namesake", namesake, authority.file(), Wish.of(key, HOST), HOST,
-                "leads to no trusted authority", "leads to no trusted authority");
+                "is not signed by a trusted CA", "is not signed by a trusted CA");
         Path both = Files.writeString(directory.resolve("both.pem"),
                 Files.readString(authority.file()) + Files.readString(namesake.file()));
         row("of the second of a name", namesake, both, Wish.of(key, HOST), HOST, ACCEPTED,
@@ -158,16 +160,16 @@ class CertificateRulesTest {
         row("below clients",
                 authority.below("for-clients", Wish.of(between).with(signs)
                         .with(extended(KeyPurposeId.id_kp_clientAuth))),
-                authority.file(), Wish.of(key, HOST), HOST, "leads to no trusted authority",
+                authority.file(), Wish.of(key, HOST), HOST, "is not signed by a trusted CA",
                 ACCEPTED);
         row("below a member", authority.below("member", Wish.of(between)), authority.file(),
-                Wish.of(key, HOST), HOST, "leads to no trusted authority",
-                "leads to no trusted authority");
+                Wish.of(key, HOST), HOST, "is not signed by a trusted CA",
+                "is not signed by a trusted CA");
 
         TestAuthority member = authority.below("member", Wish.of(between));
         row("below a trusted member", member, directory.resolve("member-cert.pem"),
-                Wish.of(key, HOST), HOST, "leads to no trusted authority",
-                "leads to no trusted authority");
+                Wish.of(key, HOST), HOST, "is not signed by a trusted CA",
+                "is not signed by a trusted CA");
 
         KeyFiles itself = authority.issue("itself", Wish.of(key, HOST));
         row("itself", itself, itself.certificateFile(), HOST, ACCEPTED, ACCEPTED);

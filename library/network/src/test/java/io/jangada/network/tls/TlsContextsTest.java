@@ -140,15 +140,15 @@ class TlsContextsTest {
         refused(PeerTls.mutual(garbage, tls.keyFile(), authority.file()), garbage,
                 "not a certificate");
         refused(PeerTls.mutual(empty, tls.keyFile(), authority.file()), empty,
-                "no certificate");
+                "the file contains no certificate");
         refused(PeerTls.mutual(tls.certificateFile(), empty, authority.file()), empty,
-                "no private key");
+                "the file contains no private key");
         refused(PeerTls.mutual(tls.certificateFile(), damagedKey, authority.file()), damagedKey,
                 "not a private key");
         refused(PeerTls.mutual(tls.certificateFile(), authority.file(), authority.file()),
-                authority.file(), "no private key");
+                authority.file(), "the file contains no private key");
         refused(PeerTls.mutual(tls.certificateFile(), other.keyFile(), authority.file()),
-                other.keyFile(), "not the key of the certificate");
+                other.keyFile(), "the private key does not match the certificate");
         refused(PeerTls.mutual(directory, tls.keyFile(), authority.file()), directory,
                 "cannot be read");
     }

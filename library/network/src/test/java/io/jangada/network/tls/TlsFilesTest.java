@@ -79,9 +79,10 @@ class TlsFilesTest {
         refused(pem(new PemObject("ENCRYPTED PRIVATE KEY", new byte[8])), "is encrypted");
         refused(pem(new PemObject("RSA PRIVATE KEY", new byte[8])).replaceFirst("\n",
                 "\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\n"), "is encrypted");
-        refused(pem(new PemObject("OPENSSH PRIVATE KEY", new byte[8])), "none of PKCS#8");
+        refused(pem(new PemObject("OPENSSH PRIVATE KEY", new byte[8])),
+                "not supported; use a PKCS#8");
         refused("-----BEGIN PRIVATE KEY-----\nQUJD\n", "-----END PRIVATE KEY----- is missing");
-        refused("-----BEGIN PRIVATE KEY-----\n?\n-----END PRIVATE KEY-----", "not Base64");
+        refused("-----BEGIN PRIVATE KEY-----\n?\n-----END PRIVATE KEY-----", "not valid Base64");
     }
 
     @Test

@@ -161,7 +161,7 @@ class TlsOptionsTest {
                 .withOptions(TlsOptions.DEFAULT.withSourceAddress(SourceAddress.NAMED));
 
         assertThatThrownBy(() -> Handshakes.between(open(strict), open(elsewhere)))
-                .hasStackTraceContaining("where the connection comes from");
+                .hasStackTraceContaining("the source address of the connection");
         assertThatCode(() -> Handshakes.between(open(strict), open(two)))
                 .doesNotThrowAnyException();
         assertThatCode(() -> Handshakes.between(open(one), open(elsewhere)))

@@ -40,7 +40,7 @@ class TrustedPathsTest {
 
         assertThatThrownBy(() -> paths.check(chain.toArray(X509Certificate[]::new),
                 TrustedPaths.Role.CLIENT)).isInstanceOf(CertificateException.class)
-                .hasMessageContaining("leads to no trusted authority");
+                .hasMessageContaining("is not signed by a trusted CA");
     }
 
     private static List<X509Certificate> certificates(TestAuthority issuer, String name, Wish wish)

@@ -15,10 +15,12 @@ final class ConfigRules {
         ProgressMap progress = changed.progress();
         IdSet members = config.voters().voters().union(config.learners())
                 .union(config.learnersNext());
-        require(members.equals(progress.ids()), "exactly the members must have a progress", config);
+        require(members.equals(progress.ids()),
+                "the progress tracker must contain every member and no other ID", config);
         for (int i = 0; i < progress.size(); i++) {
             require(progress.at(i).isLearner() == config.learners().contains(members.at(i)),
-                    "exactly the learners must be marked as learners", config);
+                    "the progress tracker and the configuration must have the same learners",
+                    config);
         }
         for (int i = 0; i < config.learners().size(); i++) {
             require(!config.isVoter(config.learners().at(i)), "a learner must not be a voter",
@@ -26,10 +28,10 @@ final class ConfigRules {
         }
         for (int i = 0; i < config.learnersNext().size(); i++) {
             require(config.outgoing().contains(config.learnersNext().at(i)),
-                    "a future learner must be an outgoing voter", config);
+                    "each member of learnersNext must be an outgoing voter", config);
         }
         require(config.isJoint() || (config.learnersNext().isEmpty() && !config.autoLeave()),
-                "only a joint configuration can have autoLeave", config);
+                "only a joint configuration can have autoLeave or learnersNext", config);
     }
 
     private static void require(boolean holds, String rule, TrackerConfig config) {

@@ -10,6 +10,8 @@ public final class InvariantViolation extends RuntimeException {
 
     /** Creates the exception. {@code message} names the broken rule and its numbers. */
     public InvariantViolation(String message) {
-        super(message);
+        super("invariant violated: " + message
+                + "; the cause is a bug or corrupt storage, so keep the data and"
+                + " report this error");
     }
 }

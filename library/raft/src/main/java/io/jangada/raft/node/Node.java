@@ -71,7 +71,8 @@ public final class Node {
 
     private static RawNode withoutLeases(RawNode raw) {
         if (raw.needsTime()) {
-            throw new IllegalArgumentException("lease reads need a clock");
+            throw new IllegalArgumentException(
+                    "lease reads need a clock: use the Node constructor that takes one");
         }
         return raw;
     }

@@ -80,7 +80,8 @@ public final class MemoryStorage implements Storage {
         if (from <= start.index()) {
             throw new CompactedException();
         }
-        Invariant.check(to <= lastIndex() + 1, "entries asked for up to beyond the last", to,
+        Invariant.check(to <= lastIndex() + 1,
+                "the requested range of entries ends beyond the log (end of range, last index)", to,
                 lastIndex());
         if (from >= tailFirst()) {
             return EntrySlices.slice(entries, position(from), position(to), bytesMax);
@@ -135,9 +136,12 @@ public final class MemoryStorage implements Storage {
         }
         int compacted = (int) Math.max(0, firstIndex() - added.getFirst().index());
         long from = added.get(compacted).index();
-        Invariant.check(from <= lastIndex() + 1, "entries missing before the appended ones", from,
+        Invariant.check(from <= lastIndex() + 1,
+                "an append would leave a gap in the log (appended index, last index)", from,
                 lastIndex());
-        Invariant.check(from >= tailFirst(), "an entry that is packed would be replaced", from,
+        Invariant.check(from >= tailFirst(),
+                "an append would replace a packed, read-only entry (appended index, first writable index)",
+                from,
                 tailFirst());
         remove(position(from), entries.size());
         for (int i = compacted; i < added.size(); i++) {
@@ -227,7 +231,9 @@ public final class MemoryStorage implements Storage {
         if (index <= snapshot.index()) {
             throw new SnapshotOutOfDateException();
         }
-        Invariant.check(index <= lastIndex(), "snapshot beyond the last entry", index, lastIndex());
+        Invariant.check(index <= lastIndex(),
+                "the snapshot index is beyond the last entry (snapshot index, last index)", index,
+                lastIndex());
         snapshot = new Snapshot(index == start.index() ? start : id(index), confState, data);
         return snapshot;
     }
@@ -242,7 +248,9 @@ public final class MemoryStorage implements Storage {
         if (index <= start.index()) {
             throw new CompactedException();
         }
-        Invariant.check(index <= lastIndex(), "compaction beyond the last entry", index,
+        Invariant.check(index <= lastIndex(),
+                "the compaction index is beyond the last entry (compaction index, last index)",
+                index,
                 lastIndex());
         EntryId last = id(index);
         if (index >= tailFirst()) {

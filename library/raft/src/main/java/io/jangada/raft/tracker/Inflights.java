@@ -82,8 +82,9 @@ public final class Inflights {
      */
     public void add(long lastIndex, long payloadBytes) {
         if (isFull()) {
-            throw new IllegalStateException("append " + lastIndex + " into a full window of "
-                    + count + " appends and " + bytes + " bytes");
+            throw new IllegalStateException("cannot add the append up to index " + lastIndex
+                    + ": the inflight window is full, with " + count + " appends and " + bytes
+                    + " bytes");
         }
         if (count == indexes.length) {
             grow();

@@ -209,7 +209,8 @@ public final class Progress {
             }
             case PROBE -> flowPaused |= count > 0;
             case SNAPSHOT -> throw new IllegalStateException(
-                    count + " entries sent while snapshot " + pendingSnapshot + " is pending");
+                    "cannot send " + count + " entries to a follower while its snapshot at index "
+                            + pendingSnapshot + " is pending");
         }
     }
 

@@ -137,8 +137,8 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      */
     public long leader() {
         if (!hosts.runUntil(() -> followed().isPresent(), WAIT_MAX)) {
-            throw new AssertionError("nobody leads a majority after " + WAIT_MAX
-                    + " of virtual time; these members run: "
+            throw new AssertionError("no leader has a majority after " + WAIT_MAX
+                    + " of virtual time; the running members are "
                     + statuses().map(RaftStatus::memberId).toList());
         }
         return followed().orElseThrow();
@@ -296,7 +296,8 @@ public final class RaftCluster<R, S> implements AutoCloseable {
     public void slowDisk(long member, Duration span) {
         hosts.requireMember(member);
         if (span.isNegative()) {
-            throw new IllegalArgumentException("a force cannot take " + span);
+            throw new IllegalArgumentException(
+                    "the fsync latency is " + span + ", must not be negative");
         }
         hosts.forceSpans.put(member, span);
     }
@@ -326,7 +327,8 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      */
     public void await(BooleanSupplier reached) {
         if (!hosts.runUntil(reached, WAIT_MAX)) {
-            throw new AssertionError("not reached within " + WAIT_MAX + " of virtual time");
+            throw new AssertionError("the awaited condition was not reached within " + WAIT_MAX
+                    + " of virtual time");
         }
     }
 

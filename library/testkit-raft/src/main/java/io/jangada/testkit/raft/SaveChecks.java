@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class SaveChecks implements DirectoryProbe.Listener {
     /** The saves come after 0, 1, 2, 4 and so on up to this many commands, so a long test pays little. */
     private static final int COMMANDS_MAX = 128;
-    private static final String LOAD_RULE = ". load() must drop all old data, even for an empty directory,"
-            + " and a save must have the whole state of the moment of its call";
+    private static final String LOAD_RULE = ". load() must drop all old data, even for an empty directory, and save() must write the"
+            + " whole state as of the time of its call";
 
     /** @param text the result when it was returned; the object may change later */
     private record Applied(Command command, @Nullable Object result, String text) {}
@@ -107,11 +107,13 @@ final class SaveChecks implements DirectoryProbe.Listener {
         kept.keySet().removeAll(saved.sample().files().keySet());
         kept.entrySet().retainAll(last.sample().files().entrySet());
         if (!kept.isEmpty()) {
-            throw afterLoad("the state still has the later files " + kept.keySet());
+            throw afterLoad("the state still has files that were created after that save: "
+                    + kept.keySet());
         }
         if (comparesBytes && !again.contents().equals(saved.sample().contents())) {
             throw afterLoad(
-                    "its next save differs (if equal states do, call RaftCluster.stopComparing)");
+                    "its next save differs from the loaded one (if equal states can have different bytes, call"
+                            + " RaftCluster.stopComparing)");
         }
         again.load();
         checkReplay(saved.later());
@@ -132,7 +134,7 @@ final class SaveChecks implements DirectoryProbe.Listener {
 
     private static IOException afterLoad(String finding) {
         return new IOException(
-                "after the load of an earlier save, " + finding + LOAD_RULE);
+                "after loading an earlier save, " + finding + LOAD_RULE);
     }
 
     /** Checks the saves of a member whose process has ended, and deletes them. Returns a mistake, because the end must go on. */

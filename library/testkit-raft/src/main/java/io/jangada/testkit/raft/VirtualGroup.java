@@ -62,7 +62,7 @@ final class VirtualGroup<R, S> {
             RaftNode<R> node = host.start(options.apply(config.limits(LIMITS)).build(), machine);
             running.put(self.id(), new Running<>(node, state, machine, new SaveChecks(node)));
         } catch (IOException refused) {
-            throw new UncheckedIOException("member " + self.id() + " does not start", refused);
+            throw new UncheckedIOException("member " + self.id() + " failed to start", refused);
         }
     }
 
@@ -79,7 +79,7 @@ final class VirtualGroup<R, S> {
     Running<R, S> running(long member) {
         Running<R, S> one = running.get(member);
         if (one == null) {
-            throw new IllegalArgumentException("does not run: member " + member);
+            throw new IllegalArgumentException("member " + member + " is not running");
         }
         return one;
     }

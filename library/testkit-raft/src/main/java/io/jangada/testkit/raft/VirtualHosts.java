@@ -52,7 +52,7 @@ final class VirtualHosts {
     VirtualHosts(int count, long seed) {
         if (count < 1 || count > MEMBERS_MAX) {
             throw new IllegalArgumentException(
-                    "members: " + count + ", not from 1 to " + MEMBERS_MAX);
+                    "the member count is " + count + ", must be between 1 and " + MEMBERS_MAX);
         }
         random = new SplittableRandom(seed);
         SplittableRandom delays = random.split();
@@ -65,7 +65,7 @@ final class VirtualHosts {
     void add(VirtualGroup<?, ?> group) {
         if (groups.putIfAbsent(group.number(), group) != null) {
             throw new IllegalArgumentException(
-                    "the cluster has group " + group.number() + " already");
+                    "the cluster already has group " + group.number());
         }
         running.values().forEach(member -> group.start(member.host(), founders));
     }
@@ -73,7 +73,8 @@ final class VirtualHosts {
     /** Starts a new member with an empty disk. */
     void join(long member) {
         if (member == 0 || disks.containsKey(member)) {
-            throw new IllegalArgumentException("member id " + member + " is 0 or was in use");
+            throw new IllegalArgumentException("member ID " + member
+                    + " cannot join: the ID must not be 0 or have been used before");
         }
         disks.put(member, MemoryDisk.withWindowsRules());
         launch(member, 1);
@@ -81,11 +82,11 @@ final class VirtualHosts {
 
     void launch(long member, int version) {
         if (running.containsKey(member)) {
-            throw new IllegalArgumentException("runs already: member " + member);
+            throw new IllegalArgumentException("member " + member + " is already running");
         }
         disk(member).beforeForces(() -> stall(member));
         if (version < 1) {
-            throw new IllegalArgumentException("version is " + version + ", below 1");
+            throw new IllegalArgumentException("version is " + version + ", must be at least 1");
         }
         versions.put(member, version);
         MemberLoops own = new MemberLoops(loops);
@@ -98,7 +99,7 @@ final class VirtualHosts {
                                     .loops(own).random(random.split()).version(version).open(),
                             own));
         } catch (IOException refused) {
-            throw new UncheckedIOException("member " + member + " does not start", refused);
+            throw new UncheckedIOException("member " + member + " failed to start", refused);
         }
         startGroups(member);
     }
@@ -118,7 +119,8 @@ final class VirtualHosts {
 
     EventLoop newLoop(String name) {
         return loops.loop(name, thrown -> {
-            throw new IllegalStateException("failed in the cluster", thrown);
+            throw new IllegalStateException(
+                    "a task in the simulated cluster threw an exception; see the cause", thrown);
         });
     }
 
@@ -175,7 +177,7 @@ final class VirtualHosts {
     RaftHost host(long member) {
         Running one = running.get(member);
         if (one == null) {
-            throw new IllegalArgumentException("does not run: member " + member);
+            throw new IllegalArgumentException("member " + member + " is not running");
         }
         return one.host();
     }
@@ -187,7 +189,7 @@ final class VirtualHosts {
 
     void requireMember(long member) {
         if (!disks.containsKey(member)) {
-            throw new IllegalArgumentException("no member: " + member);
+            throw new IllegalArgumentException("the cluster has no member " + member);
         }
     }
 }

@@ -271,8 +271,8 @@ class RaftClusterTest {
             counters.crash(1);
             counters.crash(2);
             assertThatThrownBy(counters::leader).isInstanceOf(AssertionError.class)
-                    .hasMessage("nobody leads a majority after PT1M of virtual time;"
-                            + " these members run: [3]");
+                    .hasMessage("no leader has a majority after PT1M of virtual time;"
+                            + " the running members are [3]");
         }
     }
 
@@ -283,13 +283,13 @@ class RaftClusterTest {
         try (var counters = counters(1, 1)) {
             assertThatThrownBy(() -> counters.state(2)).hasMessageContaining("member 2");
             assertThatThrownBy(() -> counters.restart(1)).hasMessageContaining("member 1");
-            assertThatThrownBy(() -> counters.join(1)).hasMessageContaining("member id 1");
-            assertThatThrownBy(() -> counters.join(0)).hasMessageContaining("member id 0");
+            assertThatThrownBy(() -> counters.join(1)).hasMessageContaining("member ID 1");
+            assertThatThrownBy(() -> counters.join(0)).hasMessageContaining("member ID 0");
             assertThatThrownBy(() -> counters.crash(9)).hasMessageContaining("member 9");
             assertThatThrownBy(() -> counters.stop(9)).hasMessageContaining("member 9");
-            assertThatThrownBy(() -> counters.isolate(9)).hasMessage("no member: 9");
-            assertThatThrownBy(() -> counters.cut(1, 9)).hasMessage("no member: 9");
-            assertThatThrownBy(() -> counters.cut(9, 1)).hasMessage("no member: 9");
+            assertThatThrownBy(() -> counters.isolate(9)).hasMessage("the cluster has no member 9");
+            assertThatThrownBy(() -> counters.cut(1, 9)).hasMessage("the cluster has no member 9");
+            assertThatThrownBy(() -> counters.cut(9, 1)).hasMessage("the cluster has no member 9");
         }
     }
 

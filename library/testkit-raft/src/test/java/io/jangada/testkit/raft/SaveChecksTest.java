@@ -36,8 +36,8 @@ class SaveChecksTest {
     @CsvSource({"blank, has written nothing", "late, after its save had ended",
         "overwrites, must not overwrite",
         "breaks its promise, must not overwrite", "ignores an empty load, must drop all old data",
-        "reads the live state, of the moment of its call",
-        "keeps files, still has the later files"})
+        "reads the live state, as of the time of its call",
+        "keeps files, still has files that were created after"})
     void mistakeFailsTheTest(String mistake, String finding) {
         for (boolean compares : List.of(true, false)) {
             assertThatThrownBy(() -> count(mistake, cluster -> {

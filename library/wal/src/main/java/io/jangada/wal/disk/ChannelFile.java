@@ -46,7 +46,7 @@ final class ChannelFile implements DiskFile {
             throw e;
         } catch (IOException e) {
             throw new IOException(
-                    "read of " + path + " at byte " + at + ": " + e.getMessage(), e);
+                    "cannot read " + path + " at byte " + at + ": " + e.getMessage(), e);
         }
         return before - target.remaining();
     }
@@ -59,7 +59,7 @@ final class ChannelFile implements DiskFile {
                 at += channel.write(source, at);
             }
         } catch (IOException e) {
-            throw NoRoom.typed("write to " + path + " at byte " + at, e);
+            throw NoRoom.typed("cannot write to " + path + " at byte " + at, e);
         }
     }
 
@@ -80,7 +80,7 @@ final class ChannelFile implements DiskFile {
         try {
             channel.force(false);
         } catch (IOException e) { // Some file systems check for room only now (fsync(2)).
-            throw NoRoom.typed("force of " + path, e);
+            throw NoRoom.typed("cannot fsync " + path, e);
         }
     }
 

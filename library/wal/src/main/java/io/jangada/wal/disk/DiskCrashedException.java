@@ -11,6 +11,6 @@ public final class DiskCrashedException extends IOException {
     private static final long serialVersionUID = 1;
 
     DiskCrashedException() {
-        super("the machine has crashed");
+        super("the simulated machine has crashed");
     }
 }

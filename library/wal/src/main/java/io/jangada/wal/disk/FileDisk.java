@@ -53,7 +53,7 @@ public final class FileDisk implements Disk {
         try {
             Files.createDirectories(absolute, only(DIRECTORYS_OWNER, absolute));
         } catch (IOException e) {
-            throw NoRoom.typed("making the directory " + absolute, e);
+            throw NoRoom.typed("cannot create the directory " + absolute, e);
         }
         if (parent != null) {
             syncDirectory(parent);
@@ -89,7 +89,9 @@ public final class FileDisk implements Disk {
         } catch (NoSuchFileException none) {
             // A link without a target. Opening it reports the problem.
         } catch (IOException refused) {
-            LOGGER.log(Level.WARNING, "other users of the machine may be able to read {0}: {1}",
+            LOGGER.log(Level.WARNING,
+                    "other users of the machine may be able to read {0}, because its permissions"
+                            + " could not be restricted: {1}",
                     path, refused);
         }
     }
@@ -148,7 +150,7 @@ public final class FileDisk implements Disk {
         try {
             return FileChannel.open(path, Set.of(options), only(FILES_OWNER, path));
         } catch (IOException e) {
-            throw NoRoom.typed("opening or making " + path, e);
+            throw NoRoom.typed("cannot open or create " + path, e);
         }
     }
 
@@ -158,7 +160,7 @@ public final class FileDisk implements Disk {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            throw NoRoom.typed("renaming " + from + " to " + to, e);
+            throw NoRoom.typed("cannot rename " + from + " to " + to, e);
         }
     }
 
@@ -167,7 +169,7 @@ public final class FileDisk implements Disk {
         try {
             Files.createLink(link, existing);
         } catch (IOException e) {
-            throw NoRoom.typed("linking " + link + " to " + existing, e);
+            throw NoRoom.typed("cannot link " + link + " to " + existing, e);
         }
     }
 
@@ -188,7 +190,7 @@ public final class FileDisk implements Disk {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
-            throw NoRoom.typed("forcing the names in " + directory, e);
+            throw NoRoom.typed("cannot fsync the directory " + directory, e);
         }
     }
 

@@ -138,8 +138,8 @@ final class MemoryFile implements DiskFile {
     private void checkSectors(boolean good, String attempt, long position)
             throws IOException {
         if (!good) {
-            throw new IOException(attempt + " failed: " + path + " from byte " + position
-                    + " on has a sector that cannot be read");
+            throw new IOException(attempt + " failed: " + path
+                    + " has a simulated bad sector at or after byte " + position);
         }
     }
 

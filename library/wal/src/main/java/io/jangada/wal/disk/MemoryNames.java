@@ -175,7 +175,7 @@ final class MemoryNames {
     static Path parent(Path path) {
         Path parent = path.getParent();
         if (parent == null) {
-            throw new IllegalArgumentException("no directory in " + path);
+            throw new IllegalArgumentException("the path " + path + " has no parent directory");
         }
         return parent;
     }

@@ -64,7 +64,7 @@ public final class Denial {
     private static String remedy(Path obstacle, String owner, User user, List<Path> ownDirectories)
             throws IOException {
         if (isUsable(obstacle)) {
-            return "These permissions suffice: look for a rule of SELinux or AppArmor";
+            return "These permissions allow the access, so check whether SELinux or AppArmor denies it";
         }
         if (owner.equals(user.name())) {
             return "Change the mode: chmod u+rwX " + word(obstacle);

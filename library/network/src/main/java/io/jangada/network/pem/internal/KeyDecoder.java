@@ -47,7 +47,7 @@ public final class KeyDecoder {
     public static PrivateKey privateKey(PemBlock block) throws IOException {
         if (block.isEncrypted()) {
             throw new IOException(
-                    "the key is encrypted, and nobody is there to ask for a password");
+                    "the key is encrypted, which is not supported; provide an unencrypted private key");
         }
         try {
             var spec = new PKCS8EncodedKeySpec(pkcs8(block));
@@ -67,7 +67,8 @@ public final class KeyDecoder {
             case "EC PRIVATE KEY" -> pkcs8(Der.sequence(HexFormat.of().parseHex(EC),
                     Der.field(content, Der.EXPLICIT, 0)), content);
             default -> throw new IOException(
-                    block.type() + " is none of PKCS#8, PKCS#1 and SEC1");
+                    "the PEM type " + block.type()
+                            + " is not supported; use a PKCS#8, PKCS#1 or SEC1 key");
         };
     }
 
@@ -106,7 +107,7 @@ public final class KeyDecoder {
             // The JDK's parser refuses some certificates whose key is good, such as those without an issuer's name.
             case PemBlock.CERTIFICATE, OLD_CERTIFICATE ->
                 sequenceIn(sequenceIn(content, 0), SEQUENCES_BEFORE_KEY);
-            default -> throw new IOException("its label is " + block.type());
+            default -> throw new IOException("the PEM block has the type " + block.type());
         };
     }
 
@@ -115,7 +116,7 @@ public final class KeyDecoder {
     }
 
     private static <K> K decode(List<String> algorithms, Decoding<K> decoding) throws IOException {
-        var failure = new IOException("it is damaged, or its algorithm is none of "
+        var failure = new IOException("the key is corrupt, or its algorithm is not one of "
                 + String.join(", ", algorithms));
         for (String algorithm : algorithms) {
             try {

@@ -55,7 +55,7 @@ public record PemBlock(String type, List<String> lines, boolean isEnded) {
         try {
             return Base64.getDecoder().decode(text.toString());
         } catch (IllegalArgumentException e) {
-            throw new IOException("not Base64: " + e.getMessage(), e);
+            throw new IOException("a PEM block is not valid Base64: " + e.getMessage(), e);
         }
     }
 }

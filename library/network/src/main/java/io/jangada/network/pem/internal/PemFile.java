@@ -51,7 +51,8 @@ public final class PemFile {
         } catch (IOException e) {
             throw new IOException("cannot be read: " + e.getMessage(), e);
         }
-        throw new IOException(fileBytes + " bytes, which is too large; the limit is " + BYTES_MAX);
+        throw new IOException("the file has " + fileBytes
+                + " bytes, which is too large; the limit is " + BYTES_MAX);
     }
 
     /** Whether the file has the start of a block. If not, it may be DER. */
