@@ -100,13 +100,12 @@ public final class FirstEntries {
 
     /* A plain retry would begin the next generation only on the founders whose list has changed. */
     private String adviceWithoutLeader() {
-        return "If the group has never accepted a write, do this on each initial member: destroy the group, call"
-                + " RaftHost.create with the same member list everywhere and generation "
-                + (Generations.of(group.status().term()) + 1) + ", and start the group"
+        return "If the group never accepted a write, destroy it on each initial member, call RaftHost.create with"
+                + " the same list and generation "
+                + (Generations.of(group.status().term()) + 1) + " there, and start it"
                 + (Generations.range(group.status().term()) % 2 == 0
                         ? ""
-                        : ". The group was created with an initial state: copy that state before you destroy the"
-                                + " group, and pass it to RaftHost.create again");
+                        : ". Copy its initial state beforehand, and pass it to create again");
     }
 
     /** Whether this member needs another answer of {@code peer}. */
@@ -153,7 +152,7 @@ public final class FirstEntries {
 
     private String describeOther(Collection<Long> voters) {
         return ("group %s was bootstrapped with the voters %s, but this member's configuration lists %s. If the"
-                + " other members commit writes,"
+                + " others commit writes,"
                 + " destroy the group on this host, and start it with GroupStart.JOIN and an empty state. %s")
                 .formatted(group.id(), voters, group.status().confState().voters(),
                         adviceWithoutLeader());

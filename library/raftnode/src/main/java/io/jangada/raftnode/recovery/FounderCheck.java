@@ -67,8 +67,8 @@ public final class FounderCheck implements GroupPart {
         List<Long> others = founders().stream().filter(this::runsAnotherGeneration).toList();
         return outnumber(others)
                 ? Optional.of(
-                        "the member is waiting for the other initial members. If you are re-creating the"
-                                + " group host by host, continue with the next host. Otherwise: "
+                        "waiting for the other initial members, which is normal if you re-create the group host by"
+                                + " host. Otherwise: "
                                 + explain(others.getFirst()))
                 : Optional.empty();
     }
@@ -105,10 +105,10 @@ public final class FounderCheck implements GroupPart {
         long ownTerm = group.status().term();
         long newestTerm = founders().stream().mapToLong(id -> log(id).term()).reduce(ownTerm,
                 Math::max);
-        return ("member %x bootstrapped %s of group %s, and cannot elect a leader, because member %x runs %s."
-                + " If the other members have a leader, destroy this group on this host, and start it with"
-                + " GroupStart.JOIN and an empty state. To give up all data of the group instead, do this on each"
-                + " initial member: destroy the group, call RaftHost.create with generation %s, and start the group")
+        return ("member %x bootstrapped %s of group %s, but member %x runs %s, so there is no quorum. If the"
+                + " others have a leader, destroy this group on this host, and start it with"
+                + " GroupStart.JOIN and an empty state. To give up all its data instead, destroy it on each"
+                + " initial member, call RaftHost.create with generation %s there, and start it")
                 .formatted(group.memberId(), Generations.describe(Generations.range(ownTerm)),
                         group.id(), peer,
                         Generations.describe(Generations.range(log(peer).term())),
