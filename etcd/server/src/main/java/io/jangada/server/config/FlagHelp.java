@@ -11,8 +11,8 @@ public final class FlagHelp {
                 """
                         Usage: jangada server [FLAGS]
 
-                        Runs a cluster member. The flags and their defaults match etcd 3.7. You can also set each flag
-                        as JANGADA_NAME or ETCD_NAME in the environment, or all of them in a --config-file.
+                        Runs a cluster member. The flags and their defaults match etcd 3.7. You can also set a flag such as
+                        --data-dir in the environment, as JANGADA_DATA_DIR or ETCD_DATA_DIR, or set all flags in a --config-file.
                         """);
         String group = "";
         for (Flag flag : FlagTable.all().values()) {

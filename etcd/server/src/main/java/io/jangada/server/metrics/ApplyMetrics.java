@@ -31,7 +31,7 @@ final class ApplyMetrics implements MachineTimes<ApplyResult> {
     ApplyMetrics(PrometheusRegistry registry, Counter slow) {
         this.slow = slow;
         times = DoublingHistogram.seconds(registry, "etcd_server_apply_duration_seconds",
-                "Apply latency; requests in a batch share its duration.",
+                "Time to apply a request. The duration of a batch is divided among its requests.",
                 LEAST_NANOS, 20, "version",
                 "op", "success");
         restoring = Gauge.builder()

@@ -24,7 +24,7 @@ final class ClientVersions {
 
     ClientVersions(PrometheusRegistry registry) {
         calls = Counter.builder().name("etcd_server_client_requests_total").withoutExemplars()
-                .help("Calls by client version; unknown after 32 versions.")
+                .help("Client calls by API version. After 32 distinct versions, further ones are labeled unknown.")
                 .labelNames("type", "client_api_version").register(registry);
     }
 

@@ -50,10 +50,10 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
      */
     GrpcMetrics(PrometheusRegistry registry, boolean isTimed) {
         started = Counter.builder().name("grpc_server_started_total").withoutExemplars()
-                .help("Started calls.")
+                .help("gRPC calls started on this member.")
                 .labelNames("grpc_type", "grpc_service", "grpc_method").register(registry);
         handled = Counter.builder().name("grpc_server_handled_total").withoutExemplars()
-                .help("Completed calls.")
+                .help("gRPC calls completed on this member, by status code.")
                 .labelNames("grpc_type", "grpc_service", "grpc_method", "grpc_code")
                 .register(registry);
         times = isTimed

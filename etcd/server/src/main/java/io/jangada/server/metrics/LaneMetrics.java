@@ -24,16 +24,20 @@ record LaneMetrics(Supplier<Load> source) implements MultiCollector {
         Load load = source.get();
         return MetricSnapshots.of(
                 gauge(load, "used",
-                        "Lane usage: threads for read lanes, otherwise bytes.",
+                        "Capacity in use for each request queue (label lane): threads for the read queues, bytes for the others.",
                         lane -> (double) lane.used()),
-                gauge(load, "capacity", "Lane capacity.",
+                gauge(load, "capacity",
+                        "Capacity for admitted calls of each request queue (label lane): threads"
+                                + " for the read queues, bytes for the others.",
                         lane -> (double) lane.capacity()),
-                gauge(load, "waiting_calls", "Queued calls.",
+                gauge(load, "waiting_calls", "Calls that are waiting in each request queue.",
                         Load.OfLane::waiting),
                 gauge(load, "longest_wait_seconds",
-                        "Longest wait among queued calls.",
+                        "How long the oldest call in each request queue has been waiting.",
                         lane -> lane.longestWaitNanos() / NANOS_PER_SECOND),
-                total(load, "wait_seconds", "Total duration of completed waits.",
+                total(load, "wait_seconds",
+                        "Total time that calls spent in each request queue, excluding calls"
+                                + " that are still waiting.",
                         lane -> lane.waitedNanos() / NANOS_PER_SECOND),
                 total(load, "refusals",
                         "Calls and connections refused under overload.",

@@ -29,13 +29,15 @@ final class RequestTimes {
         requests = DoublingHistogram.seconds(registry, "etcd_server_request_duration_seconds",
                 "Request latency.", MILLI_NANOS, 14, "type", "success");
         ranges = DoublingHistogram.seconds(registry, "etcd_server_range_duration_seconds",
-                "Range latency.", MILLI_NANOS / 10, 20, "success");
+                "Latency of Range requests.", MILLI_NANOS / 10, 20, "success");
         works = Map.of("Maintenance/Hash",
                 DoublingHistogram.seconds(registry, "etcd_mvcc_hash_duration_seconds",
-                        "Hash latency.", 10 * MILLI_NANOS, 15),
+                        "Latency of Hash requests, which hash the whole database.",
+                        10 * MILLI_NANOS, 15),
                 "Maintenance/HashKV",
                 DoublingHistogram.seconds(registry, "etcd_mvcc_hash_rev_duration_seconds",
-                        "HashKV latency.", 10 * MILLI_NANOS, 15),
+                        "Latency of HashKV requests, which hash the key history up to a revision.",
+                        10 * MILLI_NANOS, 15),
                 "Maintenance/Defragment",
                 DoublingHistogram.seconds(registry, "etcd_disk_backend_defrag_duration_seconds",
                         "Defragmentation duration.", 100 * MILLI_NANOS, 13),

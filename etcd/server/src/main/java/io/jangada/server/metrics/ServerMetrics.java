@@ -46,7 +46,7 @@ public final class ServerMetrics {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final GrpcMetrics grpc;
     private final Counter slowApplies = counter("etcd_server_slow_apply_total",
-            "Apply batches slower than --warning-apply-duration.");
+            "Batches of entries that took longer to apply than --warning-apply-duration.");
     private final Counter leaderChanges = counter("etcd_server_leader_changes_seen_total",
             "Observed leader changes.");
     private final Counter failedProposals = counter("etcd_server_proposals_failed_total",
@@ -65,7 +65,7 @@ public final class ServerMetrics {
     private final Counter healthFailures = counter("etcd_server_health_failures",
             "Failed /health checks.");
     private final Gauge lastChecks = Gauge.builder().name("etcd_server_healthcheck")
-            .help("1 if this /livez or /readyz check last passed.")
+            .help("1 if this /livez or /readyz check passed the last time it ran, otherwise 0.")
             .labelNames("type", "name").withoutExemplars().register(registry);
     private final Counter checks = Counter.builder().name("etcd_server_healthchecks_total")
             .help("/livez and /readyz checks, by status: success or error.")
@@ -85,11 +85,12 @@ public final class ServerMetrics {
      */
     public ServerMetrics(boolean areCallsTimed) {
         grpc = new GrpcMetrics(registry, areCallsTimed);
-        Gauge.builder().name("etcd_server_version").help("1, labeled with the etcd API version.")
+        Gauge.builder().name("etcd_server_version")
+                .help("Always 1, labeled with the etcd API version.")
                 .labelNames("server_version").withoutExemplars().register(registry)
                 .labelValues(Versions.ETCD).set(1);
         Gauge.builder().name("etcd_cluster_version")
-                .help("1, labeled with the cluster's etcd version.")
+                .help("Always 1, labeled with the cluster's etcd version.")
                 .labelNames("cluster_version")
                 .withoutExemplars().register(registry)
                 .labelValues(Versions.CLUSTER.substring(0, Versions.CLUSTER.lastIndexOf('.')))
@@ -188,7 +189,8 @@ public final class ServerMetrics {
 
     /** Adds the metrics of {@code member} and {@code network}. Call it once. */
     public void attach(LocalMember member, Network network) {
-        Gauge.builder().name("etcd_server_id").help("1, labeled with the hexadecimal member ID.")
+        Gauge.builder().name("etcd_server_id")
+                .help("Always 1, labeled with the hexadecimal member ID.")
                 .labelNames("server_id").withoutExemplars().register(registry)
                 .labelValues(Long.toHexString(member.memberId())).set(1);
         raft(member);
@@ -197,7 +199,7 @@ public final class ServerMetrics {
                 "Usable free space on the data or WAL file system.",
                 member,
                 File::getUsableSpace);
-        disk("jangada_disk_size_bytes", "File system size.", member,
+        disk("jangada_disk_size_bytes", "Total size of the data or WAL file system.", member,
                 File::getTotalSpace);
         new PeerMetrics(registry, network, Long.toHexString(member.memberId())).register();
     }
@@ -205,11 +207,12 @@ public final class ServerMetrics {
     /** Adds the metrics of leases, users and the store's keys. Call it once. */
     public void attach(LocalMember member, LeaseKeeper leases, AuthStore auth) {
         total("etcd_debugging_lease_renewed_total",
-                "Leases renewed as leader.",
+                "Lease renewals that this member handled as the leader.",
                 leases::renewals);
         total("etcd_debugging_server_lease_expired_total",
                 "Expired leases revoked by this member.", leases::expirations);
-        gauge("etcd_debugging_auth_revision", "The revision of users and roles.",
+        gauge("etcd_debugging_auth_revision",
+                "Current auth revision, which increases when users or roles change.",
                 () -> auth.state().revision());
         GaugeWithCallback.builder()
                 .name(ExpositionText.registered("etcd_debugging_mvcc_keys_total"))
@@ -219,7 +222,7 @@ public final class ServerMetrics {
                 .register(registry);
         CorruptionConfig corruption = member.config().corruption();
         Gauge gates = Gauge.builder().name("etcd_server_feature_enabled")
-                .help("1 for an enabled feature gate; omits ignored gates.")
+                .help("1 if the feature gate is enabled, otherwise 0. Gates that have no effect in Jangada are not listed.")
                 .labelNames("name", "stage").withoutExemplars().register(registry);
         gates.labelValues("CompactHashCheck", "ALPHA").set(corruption.compactHashCheck() ? 1 : 0);
         gates.labelValues("InitialCorruptCheck", "ALPHA").set(corruption.initialCheck() ? 1 : 0);
@@ -236,12 +239,13 @@ public final class ServerMetrics {
         gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.",
                 streams::getAsInt);
         gauge("etcd_debugging_mvcc_watcher_total",
-                "Watchers, including Lock and Election watchers.",
+                "Active watchers, including those that the Lock and Election services use internally.",
                 () -> hub.figures().watchers());
         gauge("etcd_debugging_mvcc_slow_watcher_total",
                 "Watchers that are replaying history or have a stalled client.",
                 () -> hub.figures().slow());
-        total("etcd_debugging_mvcc_events_total", "Events sent, counted per watcher.",
+        total("etcd_debugging_mvcc_events_total",
+                "Watch events sent. An event counts once for each watcher that receives it.",
                 () -> hub.figures().eventsTold());
         gauge("etcd_debugging_mvcc_pending_events_total",
                 "Unsent watch events.", () -> hub.figures().eventsPending());
@@ -259,7 +263,8 @@ public final class ServerMetrics {
     /** Adds the cluster's ID and origin. The origin is empty until the member knows it. Call it once. */
     public void attachOrigin(long clusterId, Supplier<Optional<String>> origin) {
         GaugeWithCallback.builder().name("jangada_server_origin")
-                .help("1, labeled with the hexadecimal cluster ID and how the cluster began.")
+                .help("Always 1, labeled with the hexadecimal cluster ID and how the cluster was created, for"
+                        + " example by a restore.")
                 .labelNames("cluster_id", "origin")
                 .callback(gauge -> origin.get()
                         .ifPresent(known -> gauge.call(1, Long.toHexString(clusterId), known)))
@@ -269,7 +274,8 @@ public final class ServerMetrics {
     /** Adds the lag of a standby, which is empty while it is unknown. Call it once. */
     public void attachStandby(Supplier<Optional<Duration>> lag) {
         GaugeWithCallback.builder().name("jangada_server_standby_lag_seconds")
-                .help("Time since this standby was last caught up; NaN if unknown, 0 if not a standby.")
+                .help("Time since this standby cluster was last in sync with its source cluster. NaN if unknown,"
+                        + " and 0 if the cluster is not a standby.")
                 .callback(gauge -> gauge.call(
                         lag.get().map(known -> (double) known.toSeconds()).orElse(Double.NaN)))
                 .register(registry);
@@ -305,16 +311,17 @@ public final class ServerMetrics {
     }
 
     private void store(LocalMember member) {
-        gauge("etcd_server_quota_backend_bytes", "Database quota.",
+        gauge("etcd_server_quota_backend_bytes",
+                "Database size limit, as set by --quota-backend-bytes.",
                 () -> member.config().quotaBackendBytes());
         gauge("etcd_mvcc_db_total_size_in_bytes",
-                "Peak size in use since startup, snapshot installation or defragmentation.",
+                "Largest in-use database size since the last startup, snapshot installation or defragmentation.",
                 () -> member.store().dbSizeBytes());
         gauge("etcd_mvcc_db_total_size_in_use_in_bytes",
-                "Uncompressed size of history and leases, which the quota limits.",
+                "Uncompressed size of all stored key revisions and leases. The quota applies to this size.",
                 () -> member.store().dbSizeInUseBytes());
         gauge("jangada_mvcc_db_disk_size_in_bytes",
-                "Compressed database size on disk, plus unflushed rows.",
+                "Compressed database size on disk, plus data that has not been flushed to disk yet.",
                 () -> member.store().diskBytes());
         total("etcd_debugging_mvcc_db_compaction_keys_total",
                 "Key revisions deleted by compaction.",

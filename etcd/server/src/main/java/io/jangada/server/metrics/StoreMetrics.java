@@ -37,7 +37,8 @@ public final class StoreMetrics {
     StoreMetrics(PrometheusRegistry registry) {
         puts = counter(registry, "etcd_mvcc_put_total", "Keys written.");
         deletes = counter(registry, "etcd_mvcc_delete_total", "Keys deleted.");
-        txns = counter(registry, "etcd_mvcc_txn_total", "Revisions with multiple changes.");
+        txns = counter(registry, "etcd_mvcc_txn_total",
+                "Revisions that changed more than one key.");
         putBytes = Gauge.builder().name("etcd_debugging_mvcc_total_put_size_in_bytes")
                 .help("Key and value bytes written.").withoutExemplars()
                 .register(registry);
@@ -49,7 +50,8 @@ public final class StoreMetrics {
                 "Database batch write latency.", 0.001, 14);
         compactionSteps = histogram(registry,
                 "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-                "Apply pauses caused by compaction batches.", 1, 12);
+                "Time for which each compaction batch blocked the member from applying entries.", 1,
+                12);
         compactions = histogram(registry,
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
                 "Compaction duration, including pauses.", 100, 14);
