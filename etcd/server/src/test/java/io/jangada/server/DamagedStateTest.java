@@ -84,7 +84,9 @@ class DamagedStateTest {
         }
         damage(directory, "CURRENT", "MANIFEST");
         assertThatThrownBy(() -> EtcdServer.start(config)).isInstanceOf(StartException.class)
-                .hasMessageContaining("this member began alone: restore a backup");
+                .hasMessageContaining(
+                        "this member began alone, so it knows no peer to recover from: keep this"
+                                + " data directory, and restore a backup");
         assertThat(directory.resolve("member/db.corrupt")).doesNotExist();
     }
 

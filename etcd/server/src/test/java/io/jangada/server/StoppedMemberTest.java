@@ -180,7 +180,7 @@ class StoppedMemberTest {
                     false);
         }
         assertThatThrownBy(() -> save(data)).isInstanceOf(StartException.class)
-                .hasMessageContaining("save another member");
+                .hasMessageContaining("save the snapshot from a different member");
     }
 
     private static void writeDeepTransaction(Path data) throws Exception {

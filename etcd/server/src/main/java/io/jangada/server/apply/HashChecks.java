@@ -64,7 +64,8 @@ public final class HashChecks {
             try {
                 reports.add(CorruptReport.parseFrom(one));
             } catch (InvalidProtocolBufferException malformed) {
-                throw new CorruptStoreException("stored report of hashes", malformed);
+                throw new CorruptStoreException(
+                        "cannot decode a stored hash report of a corruption check", malformed);
             }
         }
         return List.copyOf(reports);
@@ -74,7 +75,8 @@ public final class HashChecks {
         try {
             return CorruptCheck.parseFrom(stored);
         } catch (InvalidProtocolBufferException malformed) {
-            throw new CorruptStoreException("stored check of hashes", malformed);
+            throw new CorruptStoreException("cannot decode the stored record of a corruption check",
+                    malformed);
         }
     }
 

@@ -66,7 +66,7 @@ public final class Members {
             try {
                 alarms.add(AlarmMember.parseFrom(one));
             } catch (InvalidProtocolBufferException malformed) {
-                throw new CorruptStoreException("stored alarm", malformed);
+                throw new CorruptStoreException("cannot decode a stored alarm", malformed);
             }
         }
         return List.copyOf(alarms);
@@ -144,7 +144,7 @@ public final class Members {
         try {
             return Member.parseFrom(stored);
         } catch (InvalidProtocolBufferException malformed) {
-            throw new CorruptStoreException("stored member", malformed);
+            throw new CorruptStoreException("cannot decode a stored member record", malformed);
         }
     }
 

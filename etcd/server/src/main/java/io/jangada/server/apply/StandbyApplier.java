@@ -91,11 +91,12 @@ final class StandbyApplier {
             throws Refusal, MalformedHistoryException {
         if (!change.hasClaim() && !change.hasClose() && !change.hasTrial()) {
             require(record.getSource() != 0 && record.getSource() == change.getSource(),
-                    "the cluster is no standby of this source");
-            require(Members.alarms(batch).isEmpty(), "the cluster has an alarm");
+                    "the cluster is not a standby of this source cluster: check the endpoints");
+            require(Members.alarms(batch).isEmpty(),
+                    "the cluster has an alarm: see etcdctl alarm list");
             require(record.getFilledTo().isEmpty() || change.hasFill() || change.hasLeases()
                     || change.hasUsers() || change.hasSourceMembers(),
-                    "a snapshot is filling the cluster");
+                    "the cluster has not finished loading a snapshot of its source");
         }
         switch (change.getStepCase()) {
             case CLAIM -> record.setAttempt(record.getAttempt() + 1);
@@ -112,23 +113,25 @@ final class StandbyApplier {
                 record.setHasCopiedUsers(true);
             }
             case SOURCE_MEMBERS -> {
-                require(rules.hasSourceMembers(), "a member runs an earlier release");
+                require(rules.hasSourceMembers(),
+                        "a member runs an earlier release that cannot store the source's member list");
                 record.setSourceMembers(change.getSourceMembers());
             }
-            case STEP_NOT_SET -> throw new Refusal("the request has no known step");
+            case STEP_NOT_SET -> throw new Refusal(
+                    "the request has no standby operation that this release supports");
         }
     }
 
     private void close(long source, long attempt) throws Refusal {
-        require(source != 0 && record.getSource() == 0, "the cluster is a standby already");
+        require(source != 0 && record.getSource() == 0, "the cluster is already a standby");
         require(batch.revision() == 1
                 || Members.alarms(batch).stream().anyMatch(alarm -> Fences.leadsTo(source, alarm)),
-                "the cluster has keys of its own");
+                "the cluster has keys of its own, so it cannot become a standby");
         decide(attempt, source);
     }
 
     private void decide(long attempt, long source) throws Refusal {
-        require(attempt == record.getAttempt(), "a later switch has begun");
+        require(attempt == record.getAttempt(), "a newer migrate command has superseded this one");
         record.clear().setSource(source).setAttempt(attempt + 1);
     }
 
@@ -137,14 +140,16 @@ final class StandbyApplier {
             require(fill.getRowsCount() == 0 && !fill.getIsLast()
                     && fill.getAfter().size() > Long.BYTES
                     && fill.getAfter().asReadOnlyByteBuffer().getLong() == batch.revision(),
-                    "the fill begins at another revision");
+                    "the snapshot transfer does not start at the standby's current revision");
             record.setFilledTo(fill.getAfter());
         }
-        require(fill.getAfter().equals(record.getFilledTo()), "the fill is at another row");
+        require(fill.getAfter().equals(record.getFilledTo()),
+                "this part of the snapshot does not follow the last"
+                        + " part that the standby received");
         for (HistoryRow row : fill.getRowsList()) {
             require(ByteString.unsignedLexicographicalComparator().compare(row.getPosition(),
                     record.getFilledTo()) > 0,
-                    "the rows are not in order");
+                    "the snapshot's records are not in revision order");
             batch.importChange(position(row), row.getKeyValue());
             record.setFilledTo(row.getPosition());
         }
@@ -165,7 +170,8 @@ final class StandbyApplier {
 
     private void replay(Replay replay) throws Refusal {
         require(replay.getFirst() == batch.revision() + 1,
-                "the cluster is at revision " + batch.revision());
+                "the replicated writes are out of sequence: the cluster is at revision "
+                        + batch.revision());
         long eventBytesMax = batch.eventBytes() + EVENT_BYTES_MAX;
         try {
             for (int i = 0; i < replay.getRevisionsCount()
@@ -183,7 +189,9 @@ final class StandbyApplier {
         WriteTxn txn = write(writes);
         if (txn.revision() == txn.beginRevision()) {
             txn.rollback();
-            throw new Refusal("revision " + (batch.revision() + 1) + " would change no key");
+            throw new Refusal("revision " + (batch.revision() + 1)
+                    + " would change no key on the standby, so it"
+                    + " cannot be replicated");
         }
         txn.commit();
         if (writes.getRevokedLease() != 0) {
@@ -225,7 +233,7 @@ final class StandbyApplier {
         for (LeaseGrantRequest lease : leases.getGrantedList()) {
             require(lease.getID() != 0 && lease.getTTL() > 0
                     && lease.getTTL() <= LeaseApplier.TTL_SECONDS_MAX,
-                    "a lease has the ID 0, or an impossible TTL");
+                    "a lease in the request is invalid: its ID is 0, or its TTL is out of range");
             batch.importLease(new Lease(lease.getID(), lease.getTTL()));
             later.accept(observer -> observer.leaseGranted(lease.getID(), lease.getTTL()));
         }

@@ -49,7 +49,9 @@ final class StoreSnapshot implements StateSnapshot {
     public void close() {
         view.close();
         if (unreadable != null) {
-            throw new IllegalStateException("the store cannot be read for a snapshot", unreadable);
+            throw new IllegalStateException(
+                    "cannot read the database to create a snapshot, so the member stops",
+                    unreadable);
         }
     }
 }

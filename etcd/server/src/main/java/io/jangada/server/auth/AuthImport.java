@@ -54,7 +54,8 @@ public final class AuthImport {
             throws InvalidProtocolBufferException {
         if (!holds) {
             throw new InvalidProtocolBufferException(
-                    what + " with another name stored under " + name.toStringUtf8());
+                    "the snapshot is corrupt: the key " + name.toStringUtf8() + " holds a " + what
+                            + " with a different name");
         }
     }
 

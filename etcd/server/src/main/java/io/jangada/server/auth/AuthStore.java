@@ -84,7 +84,7 @@ public final class AuthStore {
         try {
             return read(view);
         } catch (InvalidProtocolBufferException malformed) {
-            throw new CorruptStoreException("stored users and roles", malformed);
+            throw new CorruptStoreException("cannot decode the stored users and roles", malformed);
         }
     }
 
@@ -95,8 +95,10 @@ public final class AuthStore {
         }
         ByteString row = stored.get();
         if (row.size() != 2 + Long.BYTES || row.byteAt(0) != FORMAT) {
-            throw new CorruptStoreException("stored state of authentication of " + row.size()
-                    + " bytes, format " + (row.isEmpty() ? "none" : row.byteAt(0)));
+            throw new CorruptStoreException(
+                    "the stored authentication status has an unexpected size or format: "
+                            + row.size()
+                            + " bytes, format " + (row.isEmpty() ? "none" : row.byteAt(0)));
         }
         SortedMap<String, User> users = new TreeMap<>();
         for (ByteString one : view.metaByPrefix(USER).values()) {

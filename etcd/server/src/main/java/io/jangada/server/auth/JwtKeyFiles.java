@@ -78,7 +78,7 @@ final class JwtKeyFiles {
                             curve.getD()),
                     curve.getParameters());
             case Ed25519PrivateKeyParameters edwards -> edwards.generatePublicKey();
-            default -> throw new IOException("the private key is none of RSA, EC and Ed25519");
+            default -> throw new IOException("the private key must be an RSA, EC or Ed25519 key");
         };
         return new JcaPEMKeyConverter()
                 .getPublicKey(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(half));

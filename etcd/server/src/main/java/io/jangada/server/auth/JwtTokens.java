@@ -84,20 +84,24 @@ public final class JwtTokens implements Tokens {
                 keys = edwards(config);
             } else {
                 throw new ConfigException(
-                        FLAG + "sign-method " + config.signMethod() + " is not supported");
+                        FLAG + "sign-method " + config.signMethod()
+                                + " is not supported: use an RS, PS, ES or HS"
+                                + " method, such as RS256, or EdDSA");
             }
             tokens = new JwtTokens(algorithm, keys, config.ttl(), clock);
             tokens.checkPair();
         } catch (JOSEException | IllegalArgumentException unfit) {
-            throw new ConfigException(FLAG + "the key does not fit " + config.signMethod() + ": "
-                    + unfit.getMessage());
+            throw new ConfigException(
+                    FLAG + "the key cannot be used with sign-method " + config.signMethod() + ": "
+                            + unfit.getMessage());
         }
         return tokens;
     }
 
     private static Keys secret(AuthConfig.Jwt config) throws ConfigException, JOSEException {
         byte[] secret = read(config.privateKey()
-                .orElseThrow(() -> new ConfigException(FLAG + "HMAC needs a priv-key")))
+                .orElseThrow(() -> new ConfigException(
+                        FLAG + "HMAC needs a priv-key file that contains the shared secret")))
                 .getBytes(StandardCharsets.ISO_8859_1);
         if (secret.length == 0) {
             throw new ConfigException(FLAG + "the secret in priv-key is empty");
@@ -112,7 +116,8 @@ public final class JwtTokens implements Tokens {
         if (checking(config) instanceof RSAPublicKey key) {
             return new Keys(new RSASSAVerifier(key), signing.map(RSASSASigner::new));
         }
-        throw new ConfigException(FLAG + "the key is not one for " + config.signMethod());
+        throw new ConfigException(
+                FLAG + "the key has the wrong type for sign-method " + config.signMethod());
     }
 
     private static Keys curve(AuthConfig.Jwt config) throws ConfigException, JOSEException {
@@ -123,7 +128,8 @@ public final class JwtTokens implements Tokens {
                     ? new Keys(verifier, Optional.of(new ECDSASigner(own)))
                     : new Keys(verifier, Optional.empty());
         }
-        throw new ConfigException(FLAG + "the key is not one for " + config.signMethod());
+        throw new ConfigException(
+                FLAG + "the key has the wrong type for sign-method " + config.signMethod());
     }
 
     private static Keys edwards(AuthConfig.Jwt config) throws ConfigException {
@@ -131,7 +137,8 @@ public final class JwtTokens implements Tokens {
         if (checking(config) instanceof EdECPublicKey key) {
             return new Keys(new EdDsa.Verifier(key), signing.map(EdDsa.Signer::new));
         }
-        throw new ConfigException(FLAG + "the key is not one for " + config.signMethod());
+        throw new ConfigException(
+                FLAG + "the key has the wrong type for sign-method " + config.signMethod());
     }
 
     private static PublicKey checking(AuthConfig.Jwt config) throws ConfigException {
@@ -158,7 +165,9 @@ public final class JwtTokens implements Tokens {
     private void checkPair() throws ConfigException, JOSEException {
         Optional<String> own = sign("", 1);
         if (own.isPresent() && claims(own.get()).isEmpty()) {
-            throw new ConfigException(FLAG + "pub-key and priv-key are not a pair");
+            throw new ConfigException(
+                    FLAG + "pub-key and priv-key are not a pair: use the public key that matches"
+                            + " the private key");
         }
     }
 
@@ -171,7 +180,10 @@ public final class JwtTokens implements Tokens {
         try {
             return sign(user, authRevision);
         } catch (JOSEException broken) {
-            throw new IllegalStateException("the key signed before", broken);
+            throw new IllegalStateException(
+                    "failed to sign a JWT with the priv-key of --auth-token, although the"
+                            + " key worked at startup",
+                    broken);
         }
     }
 

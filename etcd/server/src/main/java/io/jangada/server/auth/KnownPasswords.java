@@ -53,7 +53,8 @@ final class KnownPasswords {
             mac.update((byte) 0); // Separates the hash, which has no such byte, from the password.
             return mac.doFinal(password.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, impossible);
+            throw new IllegalStateException(
+                    "this JDK does not provide the required algorithm " + ALGORITHM, impossible);
         }
     }
 }

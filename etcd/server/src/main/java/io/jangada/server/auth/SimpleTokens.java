@@ -58,7 +58,8 @@ public final class SimpleTokens implements Tokens, AuthObserver {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256")
                     .digest(letters.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
+            throw new IllegalStateException(
+                    "this JDK does not provide the required algorithm SHA-256", impossible);
         }
     }
 

@@ -50,15 +50,18 @@ final class ClusterVisitor implements BoltVisitor {
         try {
             return Long.parseUnsignedLong(hex, 16);
         } catch (NumberFormatException malformed) {
-            throw new SnapshotRefusedException("the database has a member \"" + hex + "\"",
+            throw new SnapshotRefusedException(
+                    "the etcd database is corrupt: member ID \"" + hex
+                            + "\" is not a hexadecimal number",
                     malformed);
         }
     }
 
     private static long number(String name, ByteBuffer value) throws SnapshotRefusedException {
         if (value.remaining() != Long.BYTES) {
-            throw new SnapshotRefusedException("the database has a " + name + " of "
-                    + value.remaining() + " bytes, not " + Long.BYTES);
+            throw new SnapshotRefusedException(
+                    "the etcd database is corrupt: its field " + name + " has "
+                            + value.remaining() + " bytes, expected " + Long.BYTES);
         }
         return value.getLong(value.position());
     }

@@ -78,11 +78,13 @@ final class EtcdLogReader {
         }
         if (memberId == 0) {
             throw new SnapshotRefusedException(
-                    "the write-ahead log in " + directory + " has no member ID");
+                    "etcd's write-ahead log in " + directory
+                            + " is incomplete: it has no member ID");
         }
         if (commit > lastIndex) {
             throw new SnapshotRefusedException("etcd's write-ahead log in " + directory
-                    + " ends with index " + lastIndex + ", but index " + commit + " is committed");
+                    + " is incomplete: it ends with index " + lastIndex + ", but index " + commit
+                    + " is committed");
         }
         return new EtcdLog(clusterId, memberId, term, vote, commit, snapshotIndex, entries);
     }
@@ -101,15 +103,18 @@ final class EtcdLogReader {
         }
         if (first < 0) {
             throw new SnapshotRefusedException(all.isEmpty()
-                    ? "etcd's write-ahead log is not in " + directory + ": --wal-dir says where"
-                    : "etcd's write-ahead log in " + directory + " begins after index " + applied
-                            + ", which the database has");
+                    ? "etcd's write-ahead log is not in " + directory
+                            + ": set --wal-dir to the directory that contains it"
+                    : "etcd's write-ahead log in " + directory
+                            + " is missing the entries that follow index " + applied
+                            + ", the last one applied to etcd's database");
         }
         List<Path> wanted = all.subList(first, all.size());
         for (int i = 1; i < wanted.size(); i++) {
             if (number(wanted.get(i), 0) != number(wanted.get(i - 1), 0) + 1) {
                 throw new SnapshotRefusedException(
-                        "etcd's write-ahead log lacks a file before " + wanted.get(i));
+                        "etcd's write-ahead log is incomplete: a file is missing before "
+                                + wanted.get(i));
             }
         }
         return wanted;
@@ -144,8 +149,8 @@ final class EtcdLogReader {
                     if (isLast && (!isWhole || isTorn(record, at))) {
                         return;
                     }
-                    throw new SnapshotRefusedException("etcd's write-ahead log is damaged: " + file
-                            + " at " + at);
+                    throw new SnapshotRefusedException(
+                            "etcd's write-ahead log is corrupt: " + file + " at offset " + at);
                 }
                 at += bytes + padding;
             }
@@ -208,7 +213,7 @@ final class EtcdLogReader {
             case SNAPSHOT -> snapshot(number(content, 1), number(content, 2));
             default -> throw new SnapshotRefusedException(
                     "etcd's write-ahead log has a record of type " + type
-                            + ", which this program does not know");
+                            + ", which this release of Jangada cannot import");
         }
     }
 
@@ -242,8 +247,8 @@ final class EtcdLogReader {
             return;
         }
         if (index > lastIndex + 1) {
-            throw new SnapshotRefusedException("etcd's write-ahead log has entry " + index
-                    + " after " + lastIndex);
+            throw new SnapshotRefusedException("etcd's write-ahead log has a gap: entry " + index
+                    + " follows entry " + lastIndex);
         }
         truncateTo(index - 1);
         lastIndex = index;
@@ -259,7 +264,7 @@ final class EtcdLogReader {
         if (entryBytes > entryBytesMax) {
             throw new SnapshotRefusedException("etcd's write-ahead log has more than "
                     + entryBytesMax + " bytes of entries that its database lacks, a quarter of the"
-                    + " heap: start this member with a larger heap");
+                    + " heap. The import must hold these unapplied entries in memory: start this member with a larger heap");
         }
         entries.add(entry);
     }

@@ -51,12 +51,15 @@ final class Json {
         try {
             fields = new Gson().fromJson(text.toStringUtf8(), Fields.class);
         } catch (JsonParseException malformed) {
-            throw new SnapshotRefusedException("the database has a malformed member "
-                    + Long.toHexString(id), malformed);
+            throw new SnapshotRefusedException(
+                    "the etcd database is corrupt: cannot decode the record of member "
+                            + Long.toHexString(id),
+                    malformed);
         }
         if (fields == null || fields.peerURLs == null || fields.peerURLs.isEmpty()) {
             throw new SnapshotRefusedException(
-                    "the database has a member " + Long.toHexString(id) + " without peer URLs");
+                    "the etcd database is corrupt: it lists member " + Long.toHexString(id)
+                            + " without peer URLs");
         }
         return Member.newBuilder().setID(id)
                 .setRaftAttributes(RaftAttributes.newBuilder().addAllPeerUrls(fields.peerURLs)

@@ -17,8 +17,8 @@ public record RevisionBump(long revisions, boolean markCompacted) {
 
     public RevisionBump {
         if (revisions < 0 || revisions > REVISIONS_MAX) {
-            throw new IllegalArgumentException("a revision raised by " + revisions
-                    + ", not in [0, " + REVISIONS_MAX + "]");
+            throw new IllegalArgumentException("the revision bump is " + revisions
+                    + ", must be between 0 and " + REVISIONS_MAX);
         }
     }
 }

@@ -74,7 +74,8 @@ public final class SnapshotFile implements AutoCloseable {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
+            throw new IllegalStateException(
+                    "this JDK does not provide the required algorithm SHA-256", impossible);
         }
     }
 
@@ -85,15 +86,18 @@ public final class SnapshotFile implements AutoCloseable {
      */
     public void checkDigest() throws IOException {
         if (!hasDigest) {
-            throw new SnapshotRefusedException(path + " has no SHA-256 at its end: it was cut, or"
-                    + " is a database that was copied");
+            throw new SnapshotRefusedException(path
+                    + " has no SHA-256 at its end: it is either a truncated"
+                    + " snapshot or a copy of a database file. To restore a copied database, use --skip-hash-check");
         }
         ByteBuffer expected = ByteBuffer.allocate(DIGEST_BYTES);
         read(bytes, expected);
         byte[] present = digest();
         if (!MessageDigest.isEqual(present, expected.array())) {
             throw new SnapshotRefusedException("expected sha256 " + hex(expected.array())
-                    + ", got " + hex(present) + ": " + path + " has changed since it was made");
+                    + ", got " + hex(present) + ": " + path
+                    + " was corrupted or modified after it was saved; use"
+                    + " an intact copy");
         }
     }
 
@@ -114,7 +118,7 @@ public final class SnapshotFile implements AutoCloseable {
     private void read(long from, ByteBuffer into) throws IOException {
         while (into.hasRemaining()) {
             if (file.read(into, from + into.position()) < 0) {
-                throw new SnapshotRefusedException(path + " has become shorter");
+                throw new SnapshotRefusedException(path + " was truncated while it was being read");
             }
         }
         into.flip();
@@ -164,7 +168,8 @@ public final class SnapshotFile implements AutoCloseable {
             BoltReader.open(file, bytes).read(buckets, visitor);
         } catch (BoltDamagedException damaged) {
             throw new SnapshotRefusedException(
-                    path + " is damaged, or no snapshot: " + damaged.getMessage(), damaged);
+                    path + " is corrupt, or is not an etcd snapshot: " + damaged.getMessage(),
+                    damaged);
         }
     }
 

@@ -50,7 +50,9 @@ final class SnapshotImport implements BoltVisitor {
             default -> {
                 if (!Buckets.OF_THE_OLD_CLUSTER.contains(current)) {
                     throw new SnapshotRefusedException(
-                            "the snapshot has rows in a bucket " + current + " that is not etcd's");
+                            "cannot import the snapshot: it has data in bucket " + current
+                                    + ", which is not a"
+                                    + " known etcd bucket");
                 }
             }
         }
@@ -61,12 +63,14 @@ final class SnapshotImport implements BoltVisitor {
         try {
             var lease = io.jangada.api.lease.Lease.parseFrom(value);
             if (lease.getID() == 0 || !Buckets.number(lease.getID()).equals(key)) {
-                throw new SnapshotRefusedException("the snapshot has a lease "
-                        + Long.toHexString(lease.getID()) + " stored under another ID");
+                throw new SnapshotRefusedException("the snapshot is corrupt: lease "
+                        + Long.toHexString(lease.getID())
+                        + " has an ID that is 0 or does not match its database key");
             }
             return new Lease(lease.getID(), lease.getTTL());
         } catch (InvalidProtocolBufferException malformed) {
-            throw new SnapshotRefusedException("the snapshot has a malformed lease", malformed);
+            throw new SnapshotRefusedException("the snapshot is corrupt: it has a malformed lease",
+                    malformed);
         }
     }
 
@@ -74,7 +78,8 @@ final class SnapshotImport implements BoltVisitor {
         try {
             return AlarmMember.parseFrom(key);
         } catch (InvalidProtocolBufferException malformed) {
-            throw new SnapshotRefusedException("the snapshot has a malformed alarm", malformed);
+            throw new SnapshotRefusedException("the snapshot is corrupt: it has a malformed alarm",
+                    malformed);
         }
     }
 
@@ -84,7 +89,8 @@ final class SnapshotImport implements BoltVisitor {
         } else if (name.equals(Buckets.AUTH_REVISION)) {
             if (value.size() != Long.BYTES) {
                 throw new SnapshotRefusedException(
-                        "the snapshot has a revision of users of " + value.size() + " bytes");
+                        "the snapshot is corrupt: its auth revision has " + value.size()
+                                + " bytes, expected " + Long.BYTES);
             }
             auth.revision(value.asReadOnlyByteBuffer().getLong());
         }
@@ -102,7 +108,8 @@ final class SnapshotImport implements BoltVisitor {
         long main = value.size() < Long.BYTES ? -1 : value.asReadOnlyByteBuffer().getLong();
         if (main < 0) {
             throw new SnapshotRefusedException(
-                    "the snapshot has a compact revision of " + value.size() + " bytes: " + main);
+                    "the snapshot is corrupt: its compact revision is truncated or negative ("
+                            + value.size() + " bytes, read as " + main + ")");
         }
         return main;
     }

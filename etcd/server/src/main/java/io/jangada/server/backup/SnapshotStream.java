@@ -116,7 +116,10 @@ final class SnapshotStream {
 
     private void send(ByteString part, long remainingBytes) throws IOException {
         if (!awaitClient()) {
-            LOGGER.warn("snapshot not sent: the client does not read it bytes={} of={}", sentBytes,
+            LOGGER.warn(
+                    "snapshot not sent: the client stopped reading it for longer than --client-stall-timeout"
+                            + " bytes={} of={}",
+                    sentBytes,
                     sentBytes + part.size() + remainingBytes);
             // The reset drops the parts that wait for the client. Calls without a client port cannot be reset, and get the error instead.
             reset.run();
@@ -162,7 +165,7 @@ final class SnapshotStream {
         } else if (failure instanceof StatusRuntimeException known) {
             fail(known);
         } else {
-            LOGGER.warn("snapshot not sent", failure);
+            LOGGER.warn("snapshot not sent: the client's backup request failed", failure);
             fail(Status.INTERNAL.withDescription("snapshot: " + failure.getMessage())
                     .asRuntimeException());
         }

@@ -33,7 +33,9 @@ final class TwoPasses {
         parts.next(sizing.head, bytes - sizing.head.size());
         Pass sending = new Pass((part, end) -> parts.next(ByteString.copyFrom(part), bytes - end));
         if (content.write(sending) != bytes || !sending.head.equals(sizing.head)) {
-            throw new IllegalStateException("two passes over one state gave different files");
+            throw new IllegalStateException(
+                    "internal error: the snapshot that was sent does not match its"
+                            + " precomputed size or header");
         }
     }
 

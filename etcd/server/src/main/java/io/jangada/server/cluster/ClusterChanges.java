@@ -166,7 +166,9 @@ public final class ClusterChanges {
                                         ? ChangeRefusal.NOT_LEADER
                                         : ChangeRefusal.NOT_CAUGHT_UP,
                                 member.memberId(),
-                                "member " + Long.toHexString(id) + " is not near")));
+                                "member " + Long.toHexString(id)
+                                        + " cannot be promoted until it is connected and"
+                                        + " has caught up with the leader")));
     }
 
     private static Bytes attachment(long id, PeerUrls urls, boolean isLearner) {

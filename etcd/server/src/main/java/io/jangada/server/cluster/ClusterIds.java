@@ -29,7 +29,8 @@ public final class ClusterIds {
         try {
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(bytes)).getLong();
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-1", impossible);
+            throw new IllegalStateException(
+                    "this JDK does not provide the required algorithm SHA-1", impossible);
         }
     }
 }

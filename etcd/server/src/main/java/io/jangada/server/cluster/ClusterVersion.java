@@ -151,7 +151,8 @@ public final class ClusterVersion {
         }
         takesOverNanos = member.nanos() + TAKE_OVER_PAUSE_NANOS;
         member.readIndex(() -> {
-            LOGGER.info("taking over the leadership from a member of an older version leader={}",
+            LOGGER.info(
+                    "requesting a leadership transfer to this member, because the leader runs an older release leader={}",
                     Long.toHexString(status.leader()));
             var unusedEnd = member.node().transferLeadership(member.memberId());
         }, notYet -> {});
@@ -178,16 +179,19 @@ public final class ClusterVersion {
                     @Override
                     public void done(MessageLite response, long revision) {
                         if (endsAnUpgrade) {
-                            LOGGER.info("all members know a newer version, and the cluster uses it"
-                                    + " from now on: no member can be downgraded below it"
-                                    + " version={}", next);
+                            LOGGER.info(
+                                    "all members know a newer version, and the cluster uses it from now on: no"
+                                            + " member can be downgraded below it version={}",
+                                    next);
                         }
                         done.run();
                     }
 
                     @Override
                     public void failed(EtcdError error) {
-                        LOGGER.debug("version not raised yet version={} reason={}", next, error);
+                        LOGGER.debug(
+                                "failed to raise the cluster version, retrying version={} reason={}",
+                                next, error);
                         failed.run();
                     }
                 });

@@ -123,7 +123,8 @@ final class Waiting<R> {
                     @Override
                     public void failed(EtcdError error) {
                         LOGGER.warn(
-                                "could not delete the key of a waiting client, it ends with its lease"
+                                "could not delete the key of a client that stopped waiting for a lock or election;"
+                                        + " the key remains until its lease expires"
                                         + " error=\"{}\"",
                                 error);
                     }

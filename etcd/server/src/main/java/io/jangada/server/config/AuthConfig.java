@@ -69,7 +69,7 @@ public record AuthConfig(Token token, Duration simpleTtl, int bcryptCost) {
             case "simple", "" -> new Simple();
             case "jwt" -> jwt(options);
             default -> throw new ConfigException("--auth-token is \"" + parts.getFirst()
-                    + "\", neither simple nor jwt");
+                    + "\", must be simple or jwt");
         };
         return new AuthConfig(kind, Duration.ofSeconds(simpleTtlSeconds), bcryptCost);
     }
@@ -77,12 +77,15 @@ public record AuthConfig(Token token, Duration simpleTtl, int bcryptCost) {
     private static Jwt jwt(Map<String, String> options) throws ConfigException {
         for (String name : options.keySet()) {
             if (!List.of("pub-key", "priv-key", "sign-method", "ttl").contains(name)) {
-                throw new ConfigException("--auth-token: jwt has no option " + name);
+                throw new ConfigException(
+                        "--auth-token: jwt has no option " + name + "; the options are"
+                                + " sign-method, pub-key, priv-key and ttl");
             }
         }
         String method = options.getOrDefault("sign-method", "");
         if (method.isEmpty()) {
-            throw new ConfigException("--auth-token: jwt needs a sign-method");
+            throw new ConfigException(
+                    "--auth-token: jwt needs a sign-method, such as sign-method=RS256");
         }
         String ttl = options.getOrDefault("ttl", "");
         return new Jwt(Optional.ofNullable(options.get("pub-key")).map(Path::of),

@@ -33,7 +33,7 @@ public sealed interface AutoCompaction {
         boolean isPeriodic = mode.equals("periodic");
         if (!isPeriodic && !mode.equals("revision")) {
             throw new ConfigException("--auto-compaction-mode is \"" + mode
-                    + "\", not \"periodic\" or \"revision\"");
+                    + "\", must be \"periodic\" or \"revision\"");
         }
         if (retention.isEmpty() || retention.equals("0")) {
             return new Off();
@@ -51,7 +51,7 @@ public sealed interface AutoCompaction {
         }
         if (!isPeriodic) {
             throw new ConfigException("--auto-compaction-retention is \"" + retention
-                    + "\", not a number of revisions");
+                    + "\", must be a number of revisions");
         }
         Duration period = GoDuration.parse("--auto-compaction-retention", retention);
         return period.isZero() ? new Off() : new Periodic(period);

@@ -34,13 +34,13 @@ public sealed interface Bootstrap {
                 .filter(name -> isGiven(flags, name)).map(name -> "--" + name).toList();
         if (given.size() > (usesRegistry ? 2 : 1)) {
             throw new ConfigException(String.join(", ", given)
-                    + ": choose one way to find the initial members");
+                    + " cannot be combined: choose one way to find the initial members");
         }
         String fallback = flags.text("discovery-fallback");
         boolean isIgnored = fallback.equals("proxy") && !usesRegistry;
         if (!fallback.equals("exit") && !isIgnored) {
             throw new ConfigException(
-                    "--discovery-fallback is \"" + fallback + "\", not \"exit\"");
+                    "--discovery-fallback is \"" + fallback + "\", must be \"exit\"");
         }
         if (usesRegistry) {
             return new Registry(RegistryConfig.of(flags));

@@ -54,10 +54,12 @@ public record ClientLimits(int connectionsMax, int rangesWaitingMax, long respon
         if (connectionsMax < 1 || rangesWaitingMax < 1 || responseBytesMax < 1
                 || stallTimeout.isNegative() || streamResetsMax < 0 || userRequestsPerSecond < 0
                 || methodRequestsPerSecond.values().stream().anyMatch(rate -> rate < 1)) {
-            throw new IllegalArgumentException("connections " + connectionsMax + ", ranges "
-                    + rangesWaitingMax + ", bytes " + responseBytesMax + ", stall " + stallTimeout
-                    + ", resets " + streamResetsMax + ", rates " + userRequestsPerSecond + " and "
-                    + methodRequestsPerSecond);
+            throw new IllegalArgumentException("a client limit is out of range: connectionsMax ("
+                    + connectionsMax + "), rangesWaitingMax (" + rangesWaitingMax
+                    + "), responseBytesMax (" + responseBytesMax + ") and methodRequestsPerSecond ("
+                    + methodRequestsPerSecond + ") must be positive; stallTimeout (" + stallTimeout
+                    + "), streamResetsMax (" + streamResetsMax + ") and userRequestsPerSecond ("
+                    + userRequestsPerSecond + ") must not be negative");
         }
     }
 
@@ -96,7 +98,7 @@ public record ClientLimits(int connectionsMax, int rangesWaitingMax, long respon
 
     private static long atLeast(String flag, long min, long value) throws ConfigException {
         if (value < min) {
-            throw new ConfigException("--" + flag + " is " + value + ", below " + min);
+            throw new ConfigException("--" + flag + " is " + value + ", must be at least " + min);
         }
         return value;
     }
@@ -111,7 +113,7 @@ public record ClientLimits(int connectionsMax, int rangesWaitingMax, long respon
             String[] sides = part.strip().split("=", 2);
             if (sides.length < 2 || sides[0].isEmpty()) {
                 throw new ConfigException("--rate-limit-methods: \"" + part
-                        + "\" is not Method=requests per second");
+                        + "\" must have the form METHOD=REQUESTS_PER_SECOND, such as Range=1000");
             }
             if (!methods.contains(sides[0])) {
                 throw new ConfigException("--rate-limit-methods: there is no method \"" + sides[0]

@@ -15,7 +15,8 @@ public record CompactionPace(int rowsMax, Duration pause) {
 
     public CompactionPace {
         if (rowsMax < 1 || pause.isNegative()) {
-            throw new IllegalArgumentException("rows " + rowsMax + ", pause " + pause);
+            throw new IllegalArgumentException("invalid compaction pace: rowsMax (" + rowsMax
+                    + ") must be positive, and pause (" + pause + ") must not be negative");
         }
     }
 
@@ -26,7 +27,8 @@ public record CompactionPace(int rowsMax, Duration pause) {
      */
     static CompactionPace of(int batchLimit, Duration sleepInterval) throws ConfigException {
         if (batchLimit < 0) {
-            throw new ConfigException("--compaction-batch-limit is " + batchLimit + ", below 0");
+            throw new ConfigException(
+                    "--compaction-batch-limit is " + batchLimit + ", must be at least 0");
         }
         return new CompactionPace(batchLimit == 0 ? DEFAULT.rowsMax : batchLimit,
                 sleepInterval.isZero() ? DEFAULT.pause : sleepInterval);

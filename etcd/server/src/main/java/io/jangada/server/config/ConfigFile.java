@@ -94,7 +94,8 @@ public record ConfigFile(Map<String, String> values, List<String> unknown) {
             reading.addAll("", keys);
         } else if (content != null) {
             throw new ConfigException(
-                    "--config-file " + file + " is not a list of names and values");
+                    "--config-file " + file
+                            + " must contain a YAML mapping of flag names to values");
         }
         return reading.complete();
     }
@@ -129,11 +130,12 @@ public record ConfigFile(Map<String, String> values, List<String> unknown) {
             if (value instanceof Map<?, ?> section) {
                 if (found.isPresent()) {
                     throw new ConfigException("--" + found.get().name()
-                            + " has names and values below it in the file, not one value");
+                            + " must have a single value in the configuration file, but has a nested mapping");
                 }
                 addAll(key + ".", section);
             } else if (SECTIONS.contains(key)) {
-                throw new ConfigException(key + " is \"" + value + "\", not names and values");
+                throw new ConfigException(
+                        key + " is \"" + value + "\", must be a nested YAML mapping");
             } else if (found.isEmpty()) {
                 if (!value.equals("")) {
                     unknown.add(key);

@@ -31,6 +31,6 @@ public enum ConsoleMode {
     static ConsoleMode parse(String text) throws ConfigException {
         return Arrays.stream(values()).filter(mode -> mode.text.equals(text)).findFirst()
                 .orElseThrow(() -> new ConfigException(
-                        "--console is \"" + text + "\", not off, read-only or on"));
+                        "--console is \"" + text + "\", must be off, read-only or on"));
     }
 }

@@ -34,33 +34,35 @@ record Correction(String value, String why) {
         boolean isFlagOfEtcd = !flag.group().equals("Only in Jangada");
         if (flag.kind() == Flag.Kind.DURATION && isFlagOfEtcd && value.startsWith("-")) {
             Correction zero = of(flag, "0s");
-            return new Correction(zero.value, "a time cannot be negative");
+            return new Correction(zero.value, "a duration cannot be negative");
         }
         if (ZERO_IS_DEFAULT.contains(flag.name()) && isZero(flag, value)) {
-            return new Correction(flag.byDefault(), "0 stands for the default");
+            return new Correction(flag.byDefault(), "0 selects the default");
         }
         return switch (flag.name()) {
             case "max-request-bytes" -> GoValues.unsigned(named,
                     value) > ServerConfig.REQUEST_BYTES_MAX
                             ? new Correction("" + ServerConfig.REQUEST_BYTES_MAX,
-                                    "the largest request that fits into the log")
+                                    "a larger request would not fit into the log")
                             : new Correction(value, "");
             case "watch-progress-notify-interval" -> GoDuration.parse(named, value)
                     .compareTo(PROGRESS_MIN) < 0
-                            ? new Correction(PROGRESS_MIN.toMillis() + "ms", "the minimum")
+                            ? new Correction(PROGRESS_MIN.toMillis() + "ms",
+                                    "shorter intervals are not supported")
                             : new Correction(value, "");
             case "bcrypt-cost" -> {
                 long cost = GoValues.unsigned(named, value);
                 yield cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX
                         ? new Correction(flag.byDefault(),
-                                "bcrypt allows " + BCRYPT_COST_MIN + " to " + BCRYPT_COST_MAX)
+                                "bcrypt allows costs from " + BCRYPT_COST_MIN + " to "
+                                        + BCRYPT_COST_MAX)
                         : new Correction(value, "");
             }
             case "compaction-batch-limit" -> GoValues.number(named, value) < 0
-                    ? new Correction(flag.byDefault(), "the number of rows cannot be negative")
+                    ? new Correction(flag.byDefault(), "the batch size cannot be negative")
                     : new Correction(value, "");
             case "auth-token" -> new Correction(withoutUnknownOptions(value),
-                    "jwt does not have the other options");
+                    "unknown jwt options are ignored");
             default -> new Correction(value, "");
         };
     }

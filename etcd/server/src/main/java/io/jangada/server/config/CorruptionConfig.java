@@ -34,7 +34,7 @@ public record CorruptionConfig(boolean initialCheck, Duration checkTime, boolean
         Duration time = flags.duration("corrupt-check-time");
         if (time.isNegative()) {
             throw new ConfigException(
-                    "--corrupt-check-time is " + time.toMillis() + " ms, below 0");
+                    "--corrupt-check-time is " + time.toMillis() + " ms, must be at least 0");
         }
         return new CorruptionConfig(
                 gates.isOn("InitialCorruptCheck") || flags.bool("initial-corrupt-check"),

@@ -58,7 +58,8 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
             ConfigFile read = ConfigFile.read(Path.of(file));
             given = read.values();
             notes.add(USING_FILE + file + ": other flags and variables are ignored");
-            read.unknown().forEach(key -> notes.add(file + " has an unknown key: " + key));
+            read.unknown().forEach(
+                    key -> notes.add(file + " has an unknown key, which is ignored: " + key));
         }
         Map<String, String> corrected = new LinkedHashMap<>();
         for (Map.Entry<String, String> value : given.entrySet()) {
@@ -89,7 +90,7 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
     /* The former stage not-yet asks for a v2 store. etcd does not check this value in a file. */
     private static void checkV2Stages(String stages) throws ConfigException {
         if (!stages.isEmpty() && !V2_STAGES.containsAll(List.of(stages.split(",", -1)))) {
-            throw new ConfigException("--v2-deprecation is \"" + stages + "\", not one of "
+            throw new ConfigException("--v2-deprecation is \"" + stages + "\", must be one of "
                     + String.join(", ", V2_STAGES) + ": there is no v2 store. Remove the flag");
         }
     }
@@ -135,7 +136,7 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
             case USED -> {
                 Correction correction = Correction.of(flag, value);
                 if (!correction.value().equals(value)) {
-                    notes.add("--" + flag.name() + " is " + value + " and counts as "
+                    notes.add("--" + flag.name() + " is " + value + ", but is treated as "
                             + correction.value() + ": " + correction.why());
                 }
                 return correction.value();
@@ -190,6 +191,6 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
 
     private static Flag flag(String name) {
         return Optional.ofNullable(FlagTable.all().get(name))
-                .orElseThrow(() -> new IllegalArgumentException("no flag " + name));
+                .orElseThrow(() -> new IllegalArgumentException("unknown server flag --" + name));
     }
 }

@@ -37,7 +37,8 @@ public final class GoDuration {
         }
         boolean isWhole = position == unsigned.length() && !unsigned.isEmpty();
         if (!isWhole || nanos >= Long.MAX_VALUE) {
-            throw new ConfigException(flag + " is \"" + text + "\", not a duration such as 1h30m");
+            throw new ConfigException(
+                    flag + " is \"" + text + "\", must be a duration such as 1h30m");
         }
         return Duration.ofNanos(Math.round(nanos));
     }

@@ -42,7 +42,7 @@ final class GoTls {
         boolean isTo13 = is13("--tls-max-version", max, true);
         if (isFrom13 && !isTo13) {
             throw new ConfigException("--tls-min-version is " + min
-                    + ", above --tls-max-version, which is " + max);
+                    + ", must not be above --tls-max-version, which is " + max);
         }
         List<String> versions = new ArrayList<>();
         if (isTo13) {
@@ -61,7 +61,7 @@ final class GoTls {
             case "TLS1.2" -> false;
             case "TLS1.3" -> true;
             default -> throw new ConfigException(flag + " is \"" + text
-                    + "\", neither TLS1.2 nor TLS1.3");
+                    + "\", must be TLS1.2 or TLS1.3");
         };
     }
 

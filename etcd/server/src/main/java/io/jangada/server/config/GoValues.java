@@ -32,7 +32,7 @@ final class GoValues {
             case "1", "t", "T", "true", "TRUE", "True" -> true;
             case "0", "f", "F", "false", "FALSE", "False" -> false;
             default -> throw new ConfigException(flag + " is \"" + text
-                    + "\", not true or false");
+                    + "\", must be true or false");
         };
     }
 
@@ -44,7 +44,7 @@ final class GoValues {
     static long number(String flag, String text) throws ConfigException {
         return whole(text).filter(number -> number.bitLength() < Long.SIZE)
                 .orElseThrow(() -> new ConfigException(
-                        flag + " is \"" + text + "\", not a whole number"))
+                        flag + " is \"" + text + "\", must be a whole number"))
                 .longValue();
     }
 
@@ -57,7 +57,7 @@ final class GoValues {
         boolean hasSign = text.startsWith("-") || text.startsWith("+");
         return whole(text).filter(number -> !hasSign && number.bitLength() <= Long.SIZE)
                 .orElseThrow(() -> new ConfigException(
-                        flag + " is \"" + text + "\", not a whole number from 0 on"))
+                        flag + " is \"" + text + "\", must be a non-negative whole number"))
                 .min(MAX).longValue();
     }
 

@@ -50,7 +50,8 @@ final class GoYaml {
                 }
             }
         }
-        throw new YAMLException("tabs are in more than " + TABS_MAX + " places");
+        throw new YAMLException(
+                "the file has tabs in more than " + TABS_MAX + " places: replace them with spaces");
     }
 
     private static @Nullable Object first(String text) {

@@ -62,8 +62,8 @@ public record HttpConfig(List<ServerUrl> listenClientHttpUrls, List<ServerUrl> l
         Set<String> origins = names(text);
         for (String origin : origins) {
             if (!origin.equals("*") && !isOrigin(origin)) {
-                throw new ConfigException("--cors: \"" + origin + "\" is neither * nor"
-                        + " http://host:port nor https://host:port");
+                throw new ConfigException("--cors: \"" + origin
+                        + "\" must be *, http://host:port or https://host:port");
             }
         }
         return origins;

@@ -18,7 +18,7 @@ public enum InitialClusterState {
             case "new" -> NEW;
             case "existing" -> EXISTING;
             default -> throw new ConfigException(
-                    "--initial-cluster-state is \"" + text + "\", not \"new\" or \"existing\"");
+                    "--initial-cluster-state is \"" + text + "\", must be \"new\" or \"existing\"");
         };
     }
 }

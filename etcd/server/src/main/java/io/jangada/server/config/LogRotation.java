@@ -40,7 +40,9 @@ public record LogRotation(int megabytesMax, int ageDaysMax, int backupsMax, bool
         List<String> outputs = Arrays.stream(flags.text("log-outputs").split(",", -1))
                 .map(String::strip).distinct().toList();
         if (outputs.contains("")) {
-            throw new ConfigException("--log-outputs has an empty name");
+            throw new ConfigException(
+                    "--log-outputs has an empty name: each entry must be default, stderr, stdout"
+                            + " or a file path");
         }
         if (outputs.size() > 1 && outputs.contains("default")) {
             throw new ConfigException(
@@ -61,7 +63,7 @@ public record LogRotation(int megabytesMax, int ageDaysMax, int backupsMax, bool
         long files = outputs(flags).stream().filter(output -> !NO_FILES.contains(output)).count();
         if (files != 1) {
             throw new ConfigException("--enable-log-rotation: --log-outputs requires a single file"
-                    + " path, has " + files);
+                    + " path, but names " + files + " files");
         }
         return Optional.of(parse(flags.text("log-rotation-config-json")));
     }
@@ -95,14 +97,14 @@ public record LogRotation(int megabytesMax, int ageDaysMax, int backupsMax, bool
             // The number is out of range; the exception follows below.
         }
         throw new ConfigException(FLAG + ": " + name + " is " + value
-                + ", not a whole number from 0 to " + Integer.MAX_VALUE);
+                + ", must be a whole number from 0 to " + Integer.MAX_VALUE);
     }
 
     private static boolean bool(JsonObject json, String name) throws ConfigException {
         JsonPrimitive value = value(json, name, new JsonPrimitive(false));
         if (!value.isBoolean()) {
             throw new ConfigException(FLAG + ": " + name + " is " + value
-                    + ", neither true nor false");
+                    + ", must be true or false");
         }
         return value.getAsBoolean();
     }
@@ -113,7 +115,9 @@ public record LogRotation(int megabytesMax, int ageDaysMax, int backupsMax, bool
             JsonElement value = json.get(key);
             if (key.equalsIgnoreCase(name) && !value.isJsonNull()) {
                 if (!value.isJsonPrimitive()) {
-                    throw new ConfigException(FLAG + ": " + name + " is " + value);
+                    throw new ConfigException(
+                            FLAG + ": " + name + " is " + value + ", must be a single value, not"
+                                    + " a JSON array or object");
                 }
                 return value.getAsJsonPrimitive();
             }

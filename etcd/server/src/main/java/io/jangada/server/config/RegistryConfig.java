@@ -65,15 +65,16 @@ public record RegistryConfig(String token, List<String> endpoints, Times times, 
                 .filter(one -> !one.isEmpty()).toList();
         if (token.isEmpty() || endpoints.isEmpty()) {
             throw new ConfigException(
-                    "--discovery-token and --discovery-endpoints belong together");
+                    "--discovery-token and --discovery-endpoints must be set together");
         }
         String user = flags.text("discovery-user");
         String password = flags.text("discovery-password");
         int colon = user.indexOf(':');
         if (!user.isEmpty() && password.isEmpty()) {
             if (colon < 0) {
-                throw new ConfigException("--discovery-user has no password: it is user:password,"
-                        + " or --discovery-password has it");
+                throw new ConfigException(
+                        "--discovery-user has no password: use the form user:password, or set"
+                                + " --discovery-password");
             }
             password = user.substring(colon + 1);
             user = user.substring(0, colon);
@@ -102,7 +103,7 @@ public record RegistryConfig(String token, List<String> endpoints, Times times, 
         String key = flags.text("discovery-key");
         String authority = flags.text("discovery-cacert");
         if (certificate.isEmpty() != key.isEmpty()) {
-            throw new ConfigException("--discovery-cert and --discovery-key belong together");
+            throw new ConfigException("--discovery-cert and --discovery-key must be set together");
         }
         boolean isAsked = !certificate.isEmpty() || !authority.isEmpty()
                 || !flags.bool("discovery-insecure-transport");

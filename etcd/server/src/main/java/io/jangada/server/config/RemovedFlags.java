@@ -9,12 +9,13 @@ import java.util.Optional;
  * that had no effect there either, and says what to do about the others. Immutable.
  */
 final class RemovedFlags {
-    private static final String NO_DISCOVERY = "a member with data needs no discovery, and a new cluster can use --discovery-endpoints";
+    private static final String NO_DISCOVERY = "v2 discovery is not supported. A member that has data needs no"
+            + " discovery, and a new cluster can use --discovery-endpoints";
     private static final List<Flag> ALL = List.of(
             off("enable-v2", Flag.Kind.BOOL, "false",
                     "there is no v2 API, so its clients must use v3"),
             off("proxy", Flag.Kind.STRING, "off",
-                    "there is no v2 proxy, and without the flag this process is a member"),
+                    "there is no v2 proxy, and without the flag this process runs as a cluster member"),
             off("discovery", Flag.Kind.STRING, "", NO_DISCOVERY),
             off("discovery-proxy", Flag.Kind.STRING, "", NO_DISCOVERY),
             off("debug", Flag.Kind.BOOL, "false", "use --log-level"),
@@ -37,7 +38,7 @@ final class RemovedFlags {
                 : !value.equals(flag.byDefault());
         if (isOn && flag.use() == Flag.Use.REFUSED) {
             throw new FlagSyntaxException("flag provided but not defined: -" + flag.name()
-                    + ". Remove this flag of an earlier etcd: " + flag.text());
+                    + ". Remove this flag, which only older etcd versions support: " + flag.text());
         }
     }
 

@@ -119,7 +119,7 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
             int equals = part.indexOf('=');
             if (equals <= 0) {
                 throw new ConfigException(
-                        "--initial-cluster: \"" + part + "\" is not name=url");
+                        "--initial-cluster: \"" + part + "\" must have the form name=url");
             }
             cluster.computeIfAbsent(part.substring(0, equals).strip(), ignored -> new ArrayList<>())
                     .add(ServerUrl.parse("--initial-cluster", part.substring(equals + 1)));
@@ -155,16 +155,19 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
         require(electionTimeoutMillis / 5 >= heartbeatIntervalMillis, "--election-timeout is "
                 + electionTimeoutMillis + " ms, must be at least 5 times --heartbeat-interval, "
                 + heartbeatIntervalMillis + " ms");
-        require(snapshotCount >= 1, "--snapshot-count is " + snapshotCount + ", below 1");
+        require(snapshotCount >= 1,
+                "--snapshot-count is " + snapshotCount + ", must be at least 1");
         require(snapshotCatchUpEntries >= 0,
-                "--snapshot-catchup-entries is " + snapshotCatchUpEntries + ", below 0");
-        require(maxRequestBytes >= 1, "--max-request-bytes is " + maxRequestBytes + ", below 1");
+                "--snapshot-catchup-entries is " + snapshotCatchUpEntries + ", must be at least 0");
+        require(maxRequestBytes >= 1,
+                "--max-request-bytes is " + maxRequestBytes + ", must be at least 1");
         require(maxRequestBytes <= REQUEST_BYTES_MAX, "--max-request-bytes is " + maxRequestBytes
-                + ", above " + REQUEST_BYTES_MAX + ": the largest request that fits into the log");
-        require(maxLearners >= 0, "--max-learners is " + maxLearners + ", below 0");
-        require(maxTxnOps >= 0, "--max-txn-ops is " + maxTxnOps + ", below 0");
+                + ", must be at most " + REQUEST_BYTES_MAX
+                + ", the largest request that fits into the log");
+        require(maxLearners >= 0, "--max-learners is " + maxLearners + ", must be at least 0");
+        require(maxTxnOps >= 0, "--max-txn-ops is " + maxTxnOps + ", must be at least 0");
         require(maxConcurrentStreams >= 1,
-                "--max-concurrent-streams is " + maxConcurrentStreams + ", below 1");
+                "--max-concurrent-streams is " + maxConcurrentStreams + ", must be at least 1");
         require(watchProgressNotifyInterval.toMillis() >= 100,
                 "--watch-progress-notify-interval is " + watchProgressNotifyInterval.toMillis()
                         + " ms, must be at least 100 ms");
@@ -187,7 +190,7 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
             if (url.isSocket() || url.hostPort().port() != 0) {
                 ServerUrl other = listening.putIfAbsent(url.place(), url);
                 require(other == null,
-                        "two URLs to listen on have the same address: " + other + " and "
+                        "two listen URLs must not have the same address: " + other + " and "
                                 + url);
             }
         }
@@ -211,20 +214,22 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
      */
     public void checkInitialCluster() throws ConfigException {
         require(!initialCluster.isEmpty(), "the members of the new cluster are not known:"
-                + " --initial-cluster is empty, and there is no --discovery-endpoints and no"
-                + " --discovery-srv");
+                + " --initial-cluster is empty. Set it, or use --discovery-endpoints or --discovery-srv");
         List<ServerUrl> own = initialCluster.get(name);
-        require(own != null, "--initial-cluster does not name this member, \"" + name + "\"");
+        require(own != null,
+                "--initial-cluster does not name this member, \"" + name
+                        + "\": add the member to the"
+                        + " list, or correct --name");
         boolean namesAreEnough = bootstrap instanceof Bootstrap.Dns;
         if (own != null && !namesAreEnough && !SamePlaces.lead(addresses(own),
                 addresses(initialAdvertisePeerUrls), SamePlaces.PATIENCE)) {
             throw new ConfigException("--initial-cluster has " + name + "=" + join(own)
                     + ", but --initial-advertise-peer-urls is " + join(initialAdvertisePeerUrls)
-                    + ", which is another address");
+                    + ", which is another address: use the same peer URLs in both flags");
         }
         List<ServerUrl> all = initialCluster.values().stream().flatMap(List::stream).toList();
         require(all.stream().distinct().count() == all.size(),
-                "--initial-cluster has the same URL twice");
+                "--initial-cluster has the same URL twice: each peer URL must be unique");
         checkPeerUrls(initialAdvertisePeerUrls, all);
     }
 
@@ -252,8 +257,9 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
     private static void checkPeerUrls(List<ServerUrl> own, List<ServerUrl> others)
             throws ConfigException {
         for (ServerUrl url : Stream.concat(own.stream(), others.stream()).toList()) {
-            require(url.isTls() == own.getFirst().isTls(), "peer URLs are all https or all http,"
-                    + " but " + own.getFirst() + " and " + url + " differ");
+            require(url.isTls() == own.getFirst().isTls(),
+                    "peer URLs must be all https or all http,"
+                            + " but " + own.getFirst() + " and " + url + " differ");
         }
     }
 

@@ -20,7 +20,8 @@ public final class ServerFlags {
         }
         if (!flags.text("logger").equals("zap")) {
             throw new ConfigException(
-                    "--logger is \"" + flags.text("logger") + "\", not \"zap\". Remove the flag");
+                    "--logger is \"" + flags.text("logger")
+                            + "\", must be \"zap\". Remove the flag");
         }
         String name = flags.text("name");
         String dataDir = flags.text("data-dir");

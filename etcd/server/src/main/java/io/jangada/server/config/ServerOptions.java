@@ -56,7 +56,7 @@ public final class ServerOptions {
      */
     public ServerOptions withWalBytesMax(long value) throws ConfigException {
         if (value < 0) {
-            throw new ConfigException("--max-wal-bytes is " + value + ", below 0");
+            throw new ConfigException("--max-wal-bytes is " + value + ", must be at least 0");
         }
         return new ServerOptions(value, leaseCheckpointInterval, consoleCertAuth);
     }
@@ -77,8 +77,8 @@ public final class ServerOptions {
     public ServerOptions withLeaseCheckpointInterval(Duration value) throws ConfigException {
         if (!value.isZero()
                 && (value.compareTo(INTERVAL_MIN) < 0 || value.compareTo(INTERVAL_MAX) > 0)) {
-            throw new ConfigException("the interval of lease checkpoints is " + value
-                    + ", must be 0 or from a second to a day");
+            throw new ConfigException("the lease checkpoint interval is " + value
+                    + ", must be 0 or between one second and one day");
         }
         return new ServerOptions(walBytesMax, value, consoleCertAuth);
     }

@@ -62,13 +62,15 @@ public record ServerUrl(String text, Place place) implements Comparable<ServerUr
             return new ServerUrl(given, socket(flag, uri));
         }
         if (!HTTP.equals(uri.getScheme()) && !HTTPS.equals(uri.getScheme())) {
-            throw new ConfigException(flag + ": \"" + text + "\" is neither http://host:port nor"
-                    + " https://host:port, nor unix:///file or unixs:///file");
+            throw new ConfigException(
+                    flag + ": \"" + text + "\" must have the form http://host:port,"
+                            + " https://host:port, unix:///file or unixs:///file");
         }
         HostPort hostPort = hostPort(uri).orElseThrow(() -> new ConfigException(
                 flag + ": \"" + text + "\" does not name a host and a port"));
         if (uri.getRawPath() != null && !uri.getRawPath().isEmpty()) {
-            throw new ConfigException(flag + ": \"" + text + "\" has a path");
+            throw new ConfigException(
+                    flag + ": \"" + text + "\" must not have a path after the port");
         }
         return new ServerUrl(given, new Place.Tcp(hostPort));
     }
@@ -106,7 +108,7 @@ public record ServerUrl(String text, Place place) implements Comparable<ServerUr
                 + (uri.getPath() == null ? "" : uri.getPath());
         int bytes = file.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > SOCKET_BYTES_MAX) {
-            throw new ConfigException(flag + ": \"" + uri + "\" names a socket of " + bytes
+            throw new ConfigException(flag + ": \"" + uri + "\" has a socket path of " + bytes
                     + " bytes, must be 1 to " + SOCKET_BYTES_MAX);
         }
         return new Place.Socket(Path.of(file));
@@ -120,7 +122,8 @@ public record ServerUrl(String text, Place place) implements Comparable<ServerUr
     public HostPort hostPort() {
         return switch (place) {
             case Place.Tcp(HostPort at) -> at;
-            case Place.Socket ignored -> throw new IllegalStateException(text + " has no host");
+            case Place.Socket ignored ->
+                throw new IllegalStateException(text + " is a Unix socket URL, so it has no host");
         };
     }
 

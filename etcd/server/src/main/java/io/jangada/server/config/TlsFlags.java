@@ -82,16 +82,19 @@ final class TlsFlags {
         List<String> commonNames = list(names.commonNames);
         List<String> hostnames = list(names.hostnames);
         require(commonNames.isEmpty() || hostnames.isEmpty(),
-                "--" + names.commonNames + " and --" + names.hostnames + " exclude each other");
+                "--" + names.commonNames + " and --" + names.hostnames
+                        + " cannot be combined: set only one of them");
         requirePair(names.certificate, names.key);
         String certificate = flags.text(names.certificate);
         String authority = flags.text(names.authority);
         boolean hasNames = !commonNames.isEmpty() || !hostnames.isEmpty();
         boolean requiresCertificate = flags.bool(names.clientAuth) || !authority.isEmpty();
         if (!certificate.isEmpty()) {
-            require(!hasNames || requiresCertificate, "allowed names need --" + names.clientAuth
-                    + " or --" + names.authority
-                    + ": otherwise, the other side sends no certificate");
+            require(!hasNames || requiresCertificate,
+                    "--" + names.commonNames + " and --" + names.hostnames + " need --"
+                            + names.clientAuth
+                            + " or --" + names.authority
+                            + ": otherwise, the other side sends no certificate");
             return new TlsSide.Files(new PeerTls(Path.of(certificate),
                     Path.of(flags.text(names.key)), trust(authority, requiresCertificate),
                     commonNames, hostnames, options));
@@ -101,7 +104,8 @@ final class TlsFlags {
         require(!isAuto || !checks, "--" + names.auto
                 + " checks no certificates: it cannot be combined with --" + names.authority
                 + ", --"
-                + names.clientAuth + ", --" + names.revocations + " or allowed names");
+                + names.clientAuth + ", --" + names.revocations + ", --" + names.commonNames
+                + " or --" + names.hostnames);
         return isAuto ? new TlsSide.SelfMade(validity(), options) : new TlsSide.Plain();
     }
 
@@ -117,13 +121,13 @@ final class TlsFlags {
     private Duration validity() throws ConfigException {
         long years = flags.number("self-signed-cert-validity");
         require(years >= 1 && years <= 100,
-                "--self-signed-cert-validity is " + years + ", not from 1 to 100 years");
+                "--self-signed-cert-validity is " + years + ", must be between 1 and 100 years");
         return Duration.ofDays(years * DAYS_OF_A_YEAR);
     }
 
     private void requirePair(String certificate, String key) throws ConfigException {
         require(flags.text(certificate).isEmpty() == flags.text(key).isEmpty(),
-                "--" + certificate + " and --" + key + " belong together");
+                "--" + certificate + " and --" + key + " must be set together");
     }
 
     private static void require(boolean holds, String what) throws ConfigException {

@@ -29,7 +29,7 @@ public record TracingConfig(ServerUrl collector, String serviceName, String inst
         long rate = flags.number("distributed-tracing-sampling-rate");
         if (rate < 0 || rate > MILLION) {
             throw new ConfigException(
-                    "--distributed-tracing-sampling-rate is " + rate + ", not from 0 to "
+                    "--distributed-tracing-sampling-rate is " + rate + ", must be between 0 and "
                             + MILLION);
         }
         String instanceId = flags.text("distributed-tracing-instance-id");
@@ -43,7 +43,7 @@ public record TracingConfig(ServerUrl collector, String serviceName, String inst
             return ServerUrl.parse("--distributed-tracing-address", "http://" + address);
         } catch (ConfigException malformed) {
             throw new ConfigException(
-                    "--distributed-tracing-address is \"" + address + "\", not host:port");
+                    "--distributed-tracing-address is \"" + address + "\", must be host:port");
         }
     }
 }

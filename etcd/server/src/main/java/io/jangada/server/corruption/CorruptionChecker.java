@@ -126,7 +126,9 @@ public final class CorruptionChecker {
 
                     @Override
                     public void failed(EtcdError error) {
-                        LOGGER.warn("could not ask the members for their hashes error=\"{}\"",
+                        LOGGER.warn(
+                                "corruption check failed to request the members' hashes, retrying at the next"
+                                        + " interval error=\"{}\"",
                                 error);
                         member.loop().execute(() -> checkIsOpen = false);
                     }
@@ -234,8 +236,11 @@ public final class CorruptionChecker {
                 .forEach(alarm -> now.add(alarm.getMemberID()));
         for (long member : now) {
             if (!previous.contains(member)) {
-                LOGGER.error("member has different data than the other members: alarm CORRUPT"
-                        + " member={}", Long.toHexString(member));
+                LOGGER.error(
+                        "member has different data than the other members: alarm CORRUPT blocks all writes."
+                                + " For the remedy, see docs/server/durability.md#members-whose-data-differs"
+                                + " member={}",
+                        Long.toHexString(member));
             }
         }
         previous = now;

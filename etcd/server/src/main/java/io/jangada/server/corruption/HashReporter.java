@@ -77,7 +77,8 @@ final class HashReporter {
             });
             taken = true;
         } catch (RejectedExecutionException busy) {
-            LOGGER.warn("too many reads wait: this member does not answer a check of hashes");
+            LOGGER.warn(
+                    "this member skipped computing its hash for a corruption check, because too many reads are queued");
         } finally {
             if (!taken) {
                 view.close();
@@ -91,7 +92,10 @@ final class HashReporter {
         try {
             hash = view.stateHash();
         } catch (CorruptStoreException damaged) {
-            LOGGER.error("state cannot be read revision={}", view.revision(), damaged);
+            LOGGER.error(
+                    "the corruption check cannot read this member's database, and reports a hash mismatch:"
+                            + " check the disk revision={}",
+                    view.revision(), damaged);
         }
         return hash(view.revision(), view.compactRevision(), hash);
     }
@@ -101,7 +105,10 @@ final class HashReporter {
             KvHash hash = view.hashKv(revision);
             return hash(revision, hash.compactRevision(), hash.hash());
         } catch (CorruptStoreException | MvccException damaged) {
-            LOGGER.error("history cannot be read revision={}", revision, damaged);
+            LOGGER.error(
+                    "the compaction hash check cannot read this member's key history, and will report a hash"
+                            + " mismatch revision={}",
+                    revision, damaged);
             return hash(revision, view.compactRevision(), -1);
         }
     }
@@ -123,7 +130,10 @@ final class HashReporter {
 
                     @Override
                     public void failed(EtcdError error) {
-                        LOGGER.warn("could not report hashes check={} error=\"{}\"", check, error);
+                        LOGGER.warn(
+                                "failed to report this member's hashes, so this corruption check may not cover"
+                                        + " it check={} error=\"{}\"",
+                                check, error);
                     }
                 });
     }

@@ -145,7 +145,9 @@ final class InitialCheck {
         ended = true;
         switch (outcome) {
             case SAME -> LOGGER.info("initial corruption checking passed; no corruption");
-            case UNKNOWN -> LOGGER.warn("initial corruption check: too few members answered");
+            case UNKNOWN ->
+                LOGGER.warn("initial corruption check: too few members responded in time, so this"
+                        + " member starts without the check");
             case DIFFERENT -> LOGGER.error("found data inconsistency with peers");
         }
         end.accept(outcome);

@@ -64,11 +64,14 @@ public final class Registry {
                 client.put(key, entry);
                 return true;
             });
-            LOGGER.info("registered this member key={} value={}", key, entry);
+            LOGGER.info("registered this member with the discovery service key={} value={}", key,
+                    entry);
             Entries entries = read(client);
             requirePlace(entries, key);
             while (!entries.isComplete()) {
-                LOGGER.info("waiting for members registry={} found={} size={}", config,
+                LOGGER.info(
+                        "waiting for members to register with the discovery service registry={} found={} size={}",
+                        config,
                         entries.inOrder().size(), entries.size());
                 long next = entries.revision() + 1;
                 attempt("wait for members", () -> {
@@ -84,7 +87,8 @@ public final class Registry {
             throw new DiscoveryException("discovery: " + unusable.getMessage(), unusable);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new DiscoveryException("discovery: interrupted", stopped);
+            throw new DiscoveryException(
+                    "discovery: interrupted before all initial members were found", stopped);
         }
     }
 
@@ -97,7 +101,7 @@ public final class Registry {
         try (RegistryClient client = new RegistryClient(config)) {
             requirePlace(entries(client), key(memberId));
         } catch (StatusRuntimeException failed) {
-            throw new DiscoveryException("discovery: the registry does not answer: "
+            throw new DiscoveryException("discovery: the request to --discovery-endpoints failed: "
                     + line(failed.getStatus()), failed);
         } catch (IllegalArgumentException unusable) {
             throw new DiscoveryException("discovery: " + unusable.getMessage(), unusable);
@@ -115,7 +119,9 @@ public final class Registry {
     private static void requirePlace(Entries entries, String key) throws DiscoveryException {
         if (entries.isFullWithout(key)) {
             throw new DiscoveryException("discovery: cluster is full: " + entries.size()
-                    + " other members have registered, " + entries.initialCluster());
+                    + " other members have registered (" + entries.initialCluster()
+                    + "). For a new cluster, use a"
+                    + " new --discovery-token");
         }
     }
 
@@ -142,7 +148,9 @@ public final class Registry {
             // The value is invalid; the exception follows below.
         }
         throw new DiscoveryException(
-                "discovery: size key is bad: " + key + " is \"" + value.toStringUtf8() + "\"");
+                "discovery: size key is bad: " + key + " is \"" + value.toStringUtf8()
+                        + "\", must be a positive"
+                        + " number of members");
     }
 
     private <T> T attempt(String what, Attempt<T> attempt)
@@ -154,7 +162,9 @@ public final class Registry {
                 return result;
             } catch (StatusRuntimeException failed) {
                 long seconds = 1L << Math.min(++failures, DOUBLINGS_MAX);
-                LOGGER.warn("cannot {} registry={} error=\"{}\" retry-seconds={}", what, config,
+                LOGGER.warn(
+                        "cannot {} at the discovery service, retrying registry={} error=\"{}\" retry-seconds={}",
+                        what, config,
                         line(failed.getStatus()), seconds);
                 pause.seconds(seconds);
             }

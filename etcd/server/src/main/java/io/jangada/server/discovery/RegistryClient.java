@@ -72,7 +72,8 @@ final class RegistryClient implements AutoCloseable {
 
         @Override
         public void onCompleted() {
-            first.complete(Optional.of(Status.UNAVAILABLE.withDescription("the watch ended")));
+            first.complete(Optional.of(
+                    Status.UNAVAILABLE.withDescription("the discovery service closed the watch")));
         }
 
         Optional<Status> await() throws InterruptedException {
@@ -154,8 +155,11 @@ final class RegistryClient implements AutoCloseable {
         endpoint++;
         Code code = failed.getStatus().getCode();
         if (code == Code.PERMISSION_DENIED || code == Code.INVALID_ARGUMENT) {
-            throw new DiscoveryException("discovery: the registry refuses: "
-                    + failed.getStatus().getDescription(), failed);
+            throw new DiscoveryException(
+                    "discovery: the discovery service refused the request (check"
+                            + " --discovery-user and its permissions): "
+                            + failed.getStatus().getDescription(),
+                    failed);
         }
         return failed;
     }

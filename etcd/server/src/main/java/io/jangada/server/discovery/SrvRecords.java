@@ -83,7 +83,7 @@ public final class SrvRecords {
         }
         if (urls.isEmpty()) {
             throw new DiscoveryException("discovery: no SRV records " + tls + " or " + plain
-                    + " whose targets have an address");
+                    + " have a target that resolves to an address: check --discovery-srv and the DNS records");
         }
         return urls;
     }
@@ -97,7 +97,8 @@ public final class SrvRecords {
     private static boolean isKnown(HostPort target) {
         boolean isKnown = SamePlaces.isKnown(target);
         if (!isKnown) {
-            LOGGER.warn("SRV record ignored: its target has no address target={}", target);
+            LOGGER.warn("SRV record ignored: its target does not resolve to an address target={}",
+                    target);
         }
         return isKnown;
     }
@@ -171,7 +172,8 @@ public final class SrvRecords {
         }
         if (!isFound) {
             throw new DiscoveryException("discovery: cannot find local etcd member \"" + name
-                    + "\" in SRV records: they have " + String.join(",", urls) + ", it has "
+                    + "\" in SRV records: the records list " + String.join(",", urls)
+                    + ", but --initial-advertise-peer-urls is "
                     + String.join(",", texts));
         }
         return String.join(",", all);

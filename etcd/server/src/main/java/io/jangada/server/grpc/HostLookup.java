@@ -60,7 +60,8 @@ public final class HostLookup extends NameResolverProvider {
         return new Lookup(
                 InetSocketAddress.createUnresolved(address.substring(0, colon),
                         Integer.parseInt(address.substring(colon + 1))),
-                Objects.requireNonNull(args.getOffloadExecutor(), "a channel has one"));
+                Objects.requireNonNull(args.getOffloadExecutor(),
+                        "the gRPC channel has no offload executor for DNS lookups"));
     }
 
     /** The resolver of one channel. The channel calls it from one thread at a time. */

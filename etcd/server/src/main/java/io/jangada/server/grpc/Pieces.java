@@ -70,7 +70,8 @@ final class Pieces {
             to.writeUInt64NoTag(message.bytes);
             to.flush();
         } catch (IOException impossible) {
-            throw new IllegalStateException("encoding into memory", impossible);
+            throw new IllegalStateException(
+                    "internal error: failed to encode a message into a memory buffer", impossible);
         }
         var ignored = add(prefix.toByteString());
         left.addAll(message.left);
@@ -159,7 +160,9 @@ final class Pieces {
             }
             to.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new IllegalStateException("encoding into an array of the right size", impossible);
+            throw new IllegalStateException(
+                    "internal error: the encoded key-value pairs exceed their computed size",
+                    impossible);
         }
         return UnsafeByteOperations.unsafeWrap(encoded);
     }

@@ -124,7 +124,9 @@ public final class Quota {
         if (!raising.compareAndSet(false, true)) {
             return;
         }
-        LOGGER.warn("database exceeds its quota quota-size-bytes={} db-size-bytes={}",
+        LOGGER.warn(
+                "database exceeds its quota, raising the NOSPACE alarm: compact the history or raise"
+                        + " --quota-backend-bytes, then run etcdctl alarm disarm quota-size-bytes={} db-size-bytes={}",
                 member.config().quotaBackendBytes(), member.store().dbSizeInUseBytes());
         AlarmRequest alarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE)
                 .setMemberID(member.memberId()).setAlarm(AlarmType.NOSPACE).build();

@@ -60,7 +60,7 @@ final class RangeStream {
 
     static Status unsupported() {
         return Status.UNIMPLEMENTED.withDescription(
-                "etcdserver: range streams have neither an order nor revision filters");
+                "etcdserver: RangeStream does not support this sort order or revision filter: use Range");
     }
 
     /** Reads the next message as soon as the client has room. Called when the read is permitted, and after each message. */
@@ -119,8 +119,8 @@ final class RangeStream {
         @Override
         public StatusRuntimeException tooLarge() {
             return Status.RESOURCE_EXHAUSTED
-                    .withDescription("etcdserver: a sorted range stream may have "
-                            + SORTED_BYTES_MAX + " bytes, and this one has more: use Range")
+                    .withDescription("etcdserver: a sorted range stream is limited to "
+                            + SORTED_BYTES_MAX + " bytes, and this one is larger: use Range")
                     .asRuntimeException();
         }
 

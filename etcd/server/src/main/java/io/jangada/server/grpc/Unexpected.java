@@ -21,7 +21,8 @@ final class Unexpected {
             try {
                 work.run();
             } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-                LOGGER.warn("request failed unexpectedly", unexpected);
+                LOGGER.warn("request failed unexpectedly: please report this stack trace",
+                        unexpected);
                 answerInternal(out);
             }
         };
@@ -34,7 +35,7 @@ final class Unexpected {
                     .withDescription("request failed unexpectedly: see the member's log")
                     .asRuntimeException());
         } catch (IllegalStateException answered) {
-            LOGGER.debug("request failed after its answer was sent", answered);
+            LOGGER.debug("request failed after its response was sent", answered);
         }
     }
 }

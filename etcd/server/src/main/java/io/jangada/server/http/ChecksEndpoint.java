@@ -70,7 +70,10 @@ record ChecksEndpoint(String name, Supplier<Optional<LocalMember>> member, List<
         }
         for (String label : excluded) {
             if (checks.stream().noneMatch(check -> check.label().equals(label))) {
-                LOGGER.warn("a probe excludes a health check that does not exist check={}", label);
+                LOGGER.warn(
+                        "ignored an unknown health check in the exclude parameter of a /livez or /readyz"
+                                + " request check={}",
+                        label);
             }
         }
         return checks.stream().filter(check -> !excluded.contains(check.label())).toList();

@@ -40,7 +40,9 @@ public final class ConnectionLimit {
         open.add(connection);
         if (leaving.get() || open.size() > max) {
             open.remove(connection);
-            LOGGER.debug("connection refused: {} connections are open from={}", max,
+            LOGGER.debug(
+                    "connection refused: the member is stopping, or has reached its limit of {} connections from={}",
+                    max,
                     connection.remoteAddress());
             var ignored = connection.close();
             return false;

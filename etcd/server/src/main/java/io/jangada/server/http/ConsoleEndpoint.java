@@ -65,7 +65,7 @@ record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers users,
             return true;
         }
         exchange.send(HttpResponseStatus.FORBIDDEN, HttpExchange.TEXT,
-                "for the console's own page\n");
+                "cross-site request refused: only the console's own page may call this endpoint\n");
         return false;
     }
 

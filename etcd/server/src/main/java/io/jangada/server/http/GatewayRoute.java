@@ -37,7 +37,9 @@ record GatewayRoute(MethodDescriptor<Message, Message> method) {
                 .getRequestMarshaller();
         Message prototype = marshaller.getMessagePrototype();
         if (prototype == null) {
-            throw new IllegalStateException("no prototype for " + method.getFullMethodName());
+            throw new IllegalStateException(
+                    "internal error: the JSON gateway does not know the request type of "
+                            + method.getFullMethodName());
         }
         Message.Builder request = prototype.newBuilderForType();
         if (!json.isBlank()) {

@@ -44,7 +44,7 @@ final class HeaderRules extends Http2FrameListenerDecorator {
             if (!isAllowed(AsciiString.of(header.getKey()), value, seen)
                     || hasControlCharacter(value)) {
                 throw Http2Exception.streamError(stream, Http2Error.PROTOCOL_ERROR,
-                        "malformed header");
+                        "the request has a malformed header, or one that HTTP/2 does not allow");
             }
             if (!value.isEmpty() && value.charAt(0) <= ' ') {
                 header.setValue(value.toString().stripLeading()); // Netty would refuse it in a response that repeats it.

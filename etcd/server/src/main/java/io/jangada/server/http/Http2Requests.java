@@ -105,7 +105,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     private Request begin(ChannelHandlerContext context, int id, Http2Headers headers)
             throws Http2Exception {
         if (headers.path() == null) {
-            throw Http2Exception.streamError(id, Http2Error.PROTOCOL_ERROR, "no path");
+            throw Http2Exception.streamError(id, Http2Error.PROTOCOL_ERROR,
+                    "the HTTP/2 request has no :path header");
         }
         HttpRequest message = HttpConversionUtil.toHttpRequest(id, headers, false);
         /* These headers concern the whole connection, not one request. So there are no web sockets over HTTP/2. */
@@ -182,7 +183,10 @@ final class Http2Requests extends Http2FrameListenerDecorator {
                 }
                 flow.consumeBytes(stream, flow.unconsumedBytes(stream));
             } catch (Http2Exception impossible) {
-                throw new IllegalStateException("consumed more than was received", impossible);
+                throw new IllegalStateException(
+                        "internal error: HTTP/2 flow control consumed more bytes than"
+                                + " it received",
+                        impossible);
             }
         }
 

@@ -57,7 +57,10 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
             codec.decoder().flowController().incrementWindowSize(
                     codec.connection().connectionStream(), CONNECTION_WINDOW_BYTES);
         } catch (Http2Exception impossible) {
-            throw new IllegalStateException("the window of a new connection", impossible);
+            throw new IllegalStateException(
+                    "internal error: failed to set the flow control window of a new"
+                            + " HTTP/2 connection",
+                    impossible);
         }
         context.flush();
     }

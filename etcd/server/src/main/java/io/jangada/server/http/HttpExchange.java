@@ -80,7 +80,8 @@ final class HttpExchange {
         QueryStringDecoder uri = new QueryStringDecoder(target(request));
         boolean isMalformed = BAD_ESCAPE.matcher(uri.rawPath()).find();
         if (isMalformed) { // HttpAccess refuses the request.
-            request.setDecoderResult(DecoderResult.failure(new DecoderException("a bad escape")));
+            request.setDecoderResult(DecoderResult
+                    .failure(new DecoderException("the URL path has an invalid percent-encoding")));
         }
         String clean = clean(isMalformed ? uri.rawPath() : uri.path());
         this.path = clean.startsWith(V3_BETA)

@@ -76,6 +76,7 @@ public final class LocalChannel implements AutoCloseable {
     @Override
     public void close() {
         List.copyOf(open).forEach(
-                call -> call.failLater(Status.UNAVAILABLE.withDescription("the member stops")));
+                call -> call.failLater(
+                        Status.UNAVAILABLE.withDescription("the member is shutting down")));
     }
 }

@@ -76,7 +76,7 @@ final class LongHeaders extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof ByteBuf bytes && !countHeaders(bytes)) {
             LOGGER.warn(
-                    "connection closed from={} reason=\"headers of calls take too much memory\"",
+                    "connection closed from={} reason=\"the client's request headers take too much memory\"",
                     context.channel().remoteAddress());
             bytes.release();
             var ignored = context.close();

@@ -55,14 +55,17 @@ final class MetricsEndpoint implements HttpEndpoint {
                         if (failure == null) {
                             answer(exchange, body, compresses);
                         } else {
-                            LOGGER.warn("cannot read the metrics", failure);
+                            LOGGER.warn(
+                                    "cannot read the metrics, so this scrape fails with HTTP 500",
+                                    failure);
                             exchange.send(HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                                    HttpExchange.TEXT, "cannot read the metrics\n");
+                                    HttpExchange.TEXT,
+                                    "cannot read the metrics: see the member's log\n");
                         }
                     }, exchange::inLoop);
         } catch (RejectedExecutionException full) {
             exchange.send(HttpResponseStatus.SERVICE_UNAVAILABLE, HttpExchange.TEXT,
-                    WAITING_MAX + " requests for the metrics wait already\n");
+                    WAITING_MAX + " metrics requests are already queued: retry later\n");
         }
     }
 

@@ -22,7 +22,7 @@ final class ReportEndpoint {
         Supplier<CompletableFuture<String>> source = report;
         if (source == null) {
             exchange.send(HttpResponseStatus.SERVICE_UNAVAILABLE, HttpExchange.TEXT,
-                    "the member is starting\n");
+                    "the member is starting: retry later\n");
         } else {
             var unusedEnd = source.get()
                     .thenAccept(

@@ -54,7 +54,9 @@ final class StalledClients extends ChannelInboundHandlerAdapter {
 
     private void dropStalled(ChannelHandlerContext context) {
         windows.stalled().forEach(stream -> {
-            LOGGER.warn("answer dropped from={} stream={} reason=\"the client does not read it\"",
+            LOGGER.warn(
+                    "answer dropped from={} stream={} reason=\"the client stopped reading the response, so its"
+                            + " stream was reset\"",
                     context.channel().remoteAddress(), stream.id());
             windows.drop(stream);
         });
@@ -92,7 +94,8 @@ final class StalledClients extends ChannelInboundHandlerAdapter {
             later(context, () -> closeIfUnread(context, pause, unread));
             return;
         }
-        LOGGER.warn("connection of a stalled client closed from={} reason=\"it does not read\"",
+        LOGGER.warn(
+                "connection of a stalled client closed from={} reason=\"the client stopped reading responses\"",
                 context.channel().remoteAddress());
         var ignored = context.close();
     }

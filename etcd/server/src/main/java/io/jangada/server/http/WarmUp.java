@@ -49,7 +49,8 @@ public final class WarmUp {
         try {
             put();
         } catch (IOException failed) {
-            LOGGER.debug("the warm-up has failed", failed);
+            LOGGER.debug("the JVM warm-up failed, so the first client request may be slower",
+                    failed);
         }
     }
 
@@ -79,7 +80,7 @@ public final class WarmUp {
             carry(client, server);
             carry(server, client);
             if (!answer.isReadable()) {
-                throw new IOException("the put has got no answer");
+                throw new IOException("the warm-up put request received no response");
             }
             return PutResponse.parseFrom(answer.skipBytes(1 + Integer.BYTES).nioBuffer());
         } finally {

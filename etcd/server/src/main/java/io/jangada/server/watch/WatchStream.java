@@ -288,7 +288,9 @@ final class WatchStream {
             out.onNext(response);
         } catch (RuntimeException gone) {
             if (Status.fromThrowable(gone).getCode() != Status.Code.CANCELLED) {
-                LOGGER.warn("watch stream failed unexpectedly", gone);
+                LOGGER.warn(
+                        "watch stream failed unexpectedly while sending a response, closing the stream",
+                        gone);
             }
             close();
         }

@@ -57,7 +57,7 @@ class StandbyApplierTest {
         accept(change().setOpen(1));
 
         assertThat(log.apply(AppliedLog.put("k", 1, 0))).isInstanceOf(ApplyResult.Done.class);
-        assertThat(refusal(replay(3, put("late", 1)))).contains("no standby");
+        assertThat(refusal(replay(3, put("late", 1)))).contains("not a standby");
     }
 
     @Test
@@ -86,7 +86,7 @@ class StandbyApplierTest {
         long first = accept(change().setClaim(true)).getRecord().getAttempt();
         accept(change().setClaim(true));
 
-        assertThat(refusal(change().setOpen(first))).contains("a later switch");
+        assertThat(refusal(change().setOpen(first))).contains("a newer migrate command");
         assertThat(StoredStandby.isStandby(log.store())).isTrue();
     }
 
@@ -97,9 +97,10 @@ class StandbyApplierTest {
         accept(change().setTrial(replay(0, put("a", 3)).getReplay()));
 
         assertThat(List.of(replay(2, put("a", 1)), replay(3, put("a", 2)), replay(5, put("a", 2))))
-                .allMatch(one -> refusal(one).equals("the cluster is at revision 3"));
+                .allMatch(one -> refusal(one).equals(
+                        "the replicated writes are out of sequence: the cluster is at revision 3"));
         assertThat(refusal(replay(4, put("a", 1)).setSource(SOURCE + 1)))
-                .contains("no standby of this source");
+                .contains("not a standby of this source");
         assertThat(refusal(replay(4, Writes.getDefaultInstance()))).contains("would change no key");
         assertThat(log.apply(InternalRaftRequest.newBuilder().setStandby(replay(4, put("", 1)))))
                 .isEqualTo(new ApplyResult.Rejected(EtcdError.EMPTY_KEY));
@@ -158,10 +159,12 @@ class StandbyApplierTest {
                 view.history((position, keyValue) -> {
                     accept(change().setFill(fill.addRows(
                             HistoryRow.newBuilder().setPosition(position).setKeyValue(keyValue))));
-                    assertThat(refusal(change().setFill(fill))).contains("another row");
+                    assertThat(refusal(change().setFill(fill)))
+                            .contains("does not follow the last part");
                     fill.clear().setAfter(position);
                 });
-                assertThat(refusal(change().setOpen(1))).contains("filling");
+                assertThat(refusal(change().setOpen(1)))
+                        .contains("not finished loading a snapshot");
                 accept(change().setFill(fill.setIsLast(true).setCompactRevision(3)));
                 try (ReadView filled = log.store().view()) {
                     assertThat(filled.hashKv(0)).isEqualTo(view.hashKv(0));

@@ -90,7 +90,7 @@ class JwtKeyFilesTest {
         Path file = write(pkcs8(pair("Ed448", 448)));
 
         assertThatThrownBy(() -> JwtKeyFiles.privateKey(FLAG, file))
-                .hasMessageContaining("none of RSA, EC and Ed25519");
+                .hasMessageContaining("must be an RSA, EC or Ed25519 key");
     }
 
     private PublicKey publicKey(Object block) throws Exception {

@@ -53,7 +53,8 @@ class ConfigFileTest {
         assertThat(config.grpcKeepaliveInterval()).isEqualTo(Duration.ofMinutes(1));
         assertThat(config.watchProgressNotifyInterval()).isEqualTo(Duration.ofMinutes(1));
         assertThat(read.text("log-outputs")).isEqualTo("stderr,/tmp/x.log");
-        assertThat(read.notes()).anyMatch(note -> note.contains("unknown key: nonsense"))
+        assertThat(read.notes())
+                .anyMatch(note -> note.contains("unknown key, which is ignored: nonsense"))
                 .anyMatch(note -> note.contains("ignored"));
     }
 
@@ -182,7 +183,7 @@ class ConfigFileTest {
                 "is not YAML: line 3: found character '\\t(TAB)'");
         assertRefused("log-outputs:\n-\tstderr\n", "is not YAML: line 2");
         assertRefused("name:\t\"x\"\n".repeat(GoYaml.TABS_MAX + 1),
-                "tabs are in more than 1000 places");
+                "has tabs in more than 1000 places");
     }
 
     @Test
@@ -276,12 +277,12 @@ class ConfigFileTest {
         assertRefused("quota-backend-bytes: 8.5", "--quota-backend-bytes is \"8.5\"");
         assertRefused("snapshot-count: -5", "--snapshot-count is \"-5\"");
         assertRefused("{{{", "is not YAML: line 1: ");
-        assertRefused("- a", "is not a list of names and values");
+        assertRefused("- a", "must contain a YAML mapping of flag names to values");
         assertRefused("name: !!javax.script.ScriptEngineManager []", "is not YAML");
         assertRefused("initial-cluster: {m1: 'http://h:1'}",
-                "--initial-cluster has names and values below it");
+                "--initial-cluster must have a single value in the configuration file");
         assertRefused("peer-transport-security: cert.pem",
-                "peer-transport-security is \"cert.pem\", not names and values");
+                "peer-transport-security is \"cert.pem\", must be a nested YAML mapping");
         assertThatThrownBy(() -> ConfigFile.read(folder.resolve("missing")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("cannot be read: no such file");

@@ -243,7 +243,7 @@ class FlagsTest {
         assertBroken("--initial-advertise-peer-urls is",
                 "--initial-cluster=default=http://127.0.0.9:2380");
         assertBroken("does not name this member", "--initial-cluster=other=http://localhost:2380");
-        assertBroken("not \"zap\"", "--logger=capnslog");
+        assertBroken("must be \"zap\"", "--logger=capnslog");
         ServerConfig config = ServerFlags.config(values("--name=m",
                 "--listen-client-urls=http://0.0.0.0:1", "--advertise-client-urls=http://h:1",
                 "--listen-metrics-urls=http://127.0.0.1:2,http://127.0.0.1:3",
@@ -266,19 +266,21 @@ class FlagsTest {
         String proxy = "--discovery-fallback=proxy";
         assertThat(ServerFlags.config(values(proxy)).bootstrap())
                 .isEqualTo(new Bootstrap.InitialCluster());
-        assertBroken("--discovery-fallback is \"proxy\", not \"exit\"", proxy,
+        assertBroken("--discovery-fallback is \"proxy\", must be \"exit\"", proxy,
                 "--discovery-token=t", "--discovery-endpoints=http://h:1");
     }
 
     @Test
     void limitOutOfRangeIsReportedWithItsFlag() throws Exception {
-        assertBroken("--max-client-connections is 0, below 1", "--max-client-connections=0");
-        assertBroken("--max-waiting-ranges is 0, below 1", "--max-waiting-ranges=0");
-        assertBroken("--max-pending-response-bytes is -1, below 0",
+        assertBroken("--max-client-connections is 0, must be at least 1",
+                "--max-client-connections=0");
+        assertBroken("--max-waiting-ranges is 0, must be at least 1", "--max-waiting-ranges=0");
+        assertBroken("--max-pending-response-bytes is -1, must be at least 0",
                 "--max-pending-response-bytes=-1");
-        assertBroken("--max-stream-resets is -1, below 0", "--max-stream-resets=-1");
-        assertBroken("--rate-limit-per-user is -1, below 0", "--rate-limit-per-user=-1");
-        assertBroken("--rate-limit-methods: Put is 0, below 1", "--rate-limit-methods=Put=0");
+        assertBroken("--max-stream-resets is -1, must be at least 0", "--max-stream-resets=-1");
+        assertBroken("--rate-limit-per-user is -1, must be at least 0", "--rate-limit-per-user=-1");
+        assertBroken("--rate-limit-methods: Put is 0, must be at least 1",
+                "--rate-limit-methods=Put=0");
     }
 
     @Test
@@ -303,14 +305,15 @@ class FlagsTest {
         assertThat(ServerOptions.of(values()).leaseCheckpointInterval()).isZero();
         for (Duration bad : List.of(Duration.ofMillis(999), Duration.ofHours(25))) {
             assertThatThrownBy(() -> ServerOptions.DEFAULT.withLeaseCheckpointInterval(bad))
-                    .hasMessageContainingAll(bad.toString(), "from a second to a day");
+                    .hasMessageContainingAll(bad.toString(), "between one second and one day");
         }
     }
 
     @Test
     void badWalLimitIsReportedWithItsValue() {
         assertThatThrownBy(() -> ServerOptions.of(values("--max-wal-bytes=-1")))
-                .isInstanceOf(ConfigException.class).hasMessage("--max-wal-bytes is -1, below 0");
+                .isInstanceOf(ConfigException.class)
+                .hasMessage("--max-wal-bytes is -1, must be at least 0");
         assertThatThrownBy(() -> values("--max-wal-bytes=2GiB"))
                 .hasMessageContainingAll("max-wal-bytes", "2GiB");
     }
@@ -325,7 +328,7 @@ class FlagsTest {
             FlagValues values = values("--max-request-bytes=" + more);
             assertThat(ServerFlags.config(values).maxRequestBytes()).isEqualTo(63 << 20);
             assertThat(values.notes()).singleElement().asString()
-                    .startsWith("--max-request-bytes is " + more + " and counts as 66060288");
+                    .startsWith("--max-request-bytes is " + more + ", but is treated as 66060288");
         }
     }
 
@@ -343,8 +346,8 @@ class FlagsTest {
         assertThat(config.auth().token()).isEqualTo(new AuthConfig.Jwt(Optional.empty(),
                 Optional.of(Path.of("k")), "HS256", Duration.ofMinutes(5)));
         assertThat(values.notes()).hasSize(6).contains(
-                "--watch-progress-notify-interval is 10ms and counts as 100ms: the minimum",
-                "--bcrypt-cost is 99 and counts as 10: bcrypt allows 4 to 31");
+                "--watch-progress-notify-interval is 10ms, but is treated as 100ms: shorter intervals are not supported",
+                "--bcrypt-cost is 99, but is treated as 10: bcrypt allows costs from 4 to 31");
     }
 
     @Test
@@ -424,7 +427,7 @@ class FlagsTest {
 
     @Test
     void sameAddressCannotBeUsedForTwoListeners() throws Exception {
-        assertBroken("two URLs to listen on have the same address: http://127.0.0.1:5 and"
+        assertBroken("two listen URLs must not have the same address: http://127.0.0.1:5 and"
                 + " https://127.0.0.1:5", "--listen-peer-urls=http://127.0.0.1:5",
                 "--listen-metrics-urls=https://127.0.0.1:5");
         assertThat(ServerFlags.config(values("--listen-peer-urls=http://127.0.0.1:0",

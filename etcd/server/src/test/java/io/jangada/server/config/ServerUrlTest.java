@@ -61,7 +61,8 @@ class ServerUrlTest {
         config.initialCluster("m=http://localhost:2380").build().checkFirstStart();
         ServerConfig elsewhere = config.initialCluster("m=http://127.0.0.2:2380").build();
         assertThatThrownBy(elsewhere::checkFirstStart)
-                .hasMessageEndingWith("is http://127.0.0.1:2380, which is another address");
+                .hasMessageEndingWith(
+                        "is http://127.0.0.1:2380, which is another address: use the same peer URLs in both flags");
     }
 
     @Test

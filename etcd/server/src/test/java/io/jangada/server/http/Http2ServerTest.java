@@ -144,9 +144,11 @@ class Http2ServerTest {
     @CsvSource({
         "identity, 00000186a1, 8 grpc: received message larger than max (100001 vs. 100000)",
         "identity, 00ffffffff, 8 grpc: received message larger than max",
-        "identity, 000000, 13 the stream ends inside",
-        "identity, 00000000020a, 13 the stream ends inside", "identity, 0100000000, 13 the flag 1",
-        "gzip, 0200000000, 13 the flag 2", "gzip, 010000000100, 13 the compressed message",
+        "identity, 000000, 13 the client closed the stream in the middle",
+        "identity, 00000000020a, 13 the client closed the stream in the middle",
+        "identity, 0100000000, 13 the compression flag 1",
+        "gzip, 0200000000, 13 the compression flag 2",
+        "gzip, 010000000100, 13 the compressed message",
         "identity, 0000000001ff, 13 Invalid protobuf"})
     void badMessageEndsOnlyItsCall(String encoding, String hex, String status) {
         begin(1, headers(RANGE).set("grpc-encoding", encoding));
@@ -172,7 +174,7 @@ class Http2ServerTest {
     @ParameterizedTest
     @CsvSource({"grpc-timeout, soon, 13 invalid grpc-timeout: soon",
         "grpc-encoding, zstd, 12 grpc-encoding zstd", "a-bin, ?, 13 the header a-bin",
-        ":method, GET, 13 the method GET", "content-type, text/plain, 13 this port",
+        ":method, GET, 13 the HTTP method is GET", "content-type, text/plain, 13 this port",
         ":path, x, 12 the path", "grpc-timeout, 0n, 4 context deadline"})
     void badHeaderReachesNoService(String name, String value, String status) {
         begin(1, headers(RANGE).set(name, value));
@@ -307,7 +309,8 @@ class Http2ServerTest {
         fails = true;
         begin(1, headers(RANGE));
         send(1, message(1), true);
-        assertThat(frames).containsExactly("end 2 request failed unexpectedly");
+        assertThat(frames)
+                .containsExactly("end 2 request failed unexpectedly: see the member's log");
         assertThat(events).containsExactly("ready", "cancel");
         assertThat(server.isOpen()).isTrue();
     }

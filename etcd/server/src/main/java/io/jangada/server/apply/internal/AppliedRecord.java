@@ -69,7 +69,10 @@ public final class AppliedRecord {
             return new AppliedState(last,
                     new ConfState(ids(in), ids(in), ids(in), ids(in), autoLeave));
         } catch (BufferUnderflowException cut) {
-            throw new CorruptStoreException("applied state of " + in.limit() + " bytes", cut);
+            throw new CorruptStoreException(
+                    "the record of the applied index and membership is truncated after "
+                            + in.limit() + " bytes",
+                    cut);
         }
     }
 

@@ -34,7 +34,9 @@ public final class GraceRecord {
 
     private static long decode(ByteString stored) {
         if (stored.size() < Long.BYTES) {
-            throw new CorruptStoreException("grace of " + stored.size() + " bytes");
+            throw new CorruptStoreException(
+                    "the record of the temporary quota after an upgrade has " + stored.size()
+                            + " bytes, expected at least " + Long.BYTES);
         }
         return stored.asReadOnlyByteBuffer().getLong();
     }

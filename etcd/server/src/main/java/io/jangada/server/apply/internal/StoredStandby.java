@@ -34,7 +34,8 @@ public final class StoredStandby {
         try {
             return StandbyRecord.parseFrom(stored);
         } catch (InvalidProtocolBufferException malformed) {
-            throw new CorruptStoreException("stored record of a standby", malformed);
+            throw new CorruptStoreException("cannot decode the cluster's stored standby status",
+                    malformed);
         }
     }
 

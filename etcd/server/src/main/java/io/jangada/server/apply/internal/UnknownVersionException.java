@@ -12,7 +12,7 @@ public final class UnknownVersionException extends RuntimeException {
 
     /** The exception for {@code entry}. */
     public UnknownVersionException(EntryId entry) {
-        super("versions 1 and 2 apply entry " + entry
-                + " differently, and the log does not say which of them the cluster used");
+        super("cluster versions 1 and 2 apply entry " + entry
+                + " differently, and the log does not record which version the cluster used");
     }
 }

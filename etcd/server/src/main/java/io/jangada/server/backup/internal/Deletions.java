@@ -39,7 +39,7 @@ public final class Deletions {
                 : bytes(request.getDeleteRange()) + bytes(request.getTxn());
         if (bytes > bytesMax) {
             throw new EntryRefusedException("a deletion that needs " + bytes
-                    + " bytes of memory, but this heap allows " + bytesMax);
+                    + " bytes of memory, but this member's heap allows only " + bytesMax);
         }
     }
 

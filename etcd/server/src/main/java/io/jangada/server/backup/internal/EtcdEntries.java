@@ -76,7 +76,9 @@ public final class EtcdEntries {
         Optional<Entry> converted = switch (etcds.type()) {
             case NORMAL -> request(id, data(etcds));
             case CONF_CHANGE -> change(id, data(etcds));
-            case CONF_CHANGE_V2 -> throw new EntryRefusedException("a joint change of the members");
+            case CONF_CHANGE_V2 ->
+                throw new EntryRefusedException("a joint membership change (ConfChangeV2),"
+                        + " which the import does not support");
         };
         return converted
                 .orElseGet(() -> new Entry(id.term(), index, EntryType.NORMAL, Bytes.EMPTY));
@@ -118,7 +120,8 @@ public final class EtcdEntries {
             try {
                 addresses.add(ServerUrl.parse("peer URL", url).address());
             } catch (ConfigException malformed) {
-                throw new EntryRefusedException("a member with the peer URL " + url, malformed);
+                throw new EntryRefusedException("a member with the invalid peer URL " + url,
+                        malformed);
             }
         }
         return addresses;

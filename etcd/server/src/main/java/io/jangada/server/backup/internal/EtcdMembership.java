@@ -77,7 +77,7 @@ final class EtcdMembership {
         List<ConfChangeType> types = List.of(ConfChangeType.values()); // In raftpb's order.
         if (number < 0 || number >= types.size()) {
             throw new EntryRefusedException(
-                    "a change of the members of the unknown type " + number);
+                    "a membership change of unknown type " + number);
         }
         if (removed.contains(id)) {
             return Optional.empty();

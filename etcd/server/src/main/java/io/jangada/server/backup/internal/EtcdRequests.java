@@ -123,7 +123,7 @@ final class EtcdRequests {
             if (WRITES.contains(name)) {
                 writes = true;
             } else if (!WITHOUT_EFFECT.contains(name) && !ENVELOPE.contains(name)) {
-                throw new EntryRefusedException("a request of the unknown type " + number);
+                throw new EntryRefusedException("a request of unknown type " + number);
             }
         }
         return writes;
@@ -136,8 +136,10 @@ final class EtcdRequests {
         try {
             return DiscardUnknownFieldsParser.wrap(InternalRaftRequest.parser()).parseFrom(in);
         } catch (InvalidProtocolBufferException unreadable) {
-            throw new EntryRefusedException("a request that has a name which is not UTF-8, or more"
-                    + " than " + Applier.DEPTH_MAX + " levels of nested messages", unreadable);
+            throw new EntryRefusedException(
+                    "a request that cannot be decoded, because it has a name that is not UTF-8 or more"
+                            + " than " + Applier.DEPTH_MAX + " levels of nested messages",
+                    unreadable);
         }
     }
 

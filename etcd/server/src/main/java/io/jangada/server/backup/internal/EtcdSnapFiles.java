@@ -91,7 +91,9 @@ final class EtcdSnapFiles {
                     return known;
                 }
             } catch (EntryRefusedException | JsonParseException | NumberFormatException damaged) {
-                LOGGER.warn("skipped a damaged snapshot of etcd file={}", file);
+                LOGGER.warn(
+                        "the import skipped a corrupt etcd snapshot file, and looks for an older one file={}",
+                        file);
             }
         }
         return new KnownMembers(new StoredCluster(List.of(), Set.of(), new EntryId(0, 0)));
@@ -109,7 +111,9 @@ final class EtcdSnapFiles {
         if (bytes > FILE_BYTES_MAX) {
             throw new IOException(
                     "etcd's snapshot " + file + " has " + bytes + " bytes, but the limit is "
-                            + FILE_BYTES_MAX + ": an eighth of the heap, and at most 1 GiB");
+                            + FILE_BYTES_MAX
+                            + " (an eighth of the heap, and at most 1 GiB): increase the heap, or"
+                            + " migrate with snapshot save and snapshot restore");
         }
         Fields content = Fields.parse(UnsafeByteOperations.unsafeWrap(Files.readAllBytes(file)));
         ByteString snapshot = content.bytes(FILE_SNAPSHOT);

@@ -58,7 +58,7 @@ public final class ImportedMembers {
         try {
             return sources.fromReplay(MemberReplay.run(snapshot, walDir, recorded, meta));
         } catch (SnapshotRefusedException unreadable) {
-            return sources.fromRecords("a snapshot file or the log after it is missing or damaged ("
+            return sources.fromRecords("a snapshot file or the log after it is missing or corrupt ("
                     + unreadable.getMessage() + ")");
         }
     }
@@ -94,14 +94,15 @@ public final class ImportedMembers {
         if (!copy.equals(replayed)) {
             String conflict = replayed + ", but its database has " + copy;
             throw replay.isComplete()
-                    ? new UnknownMembersException("its log gives " + conflict)
+                    ? new UnknownMembersException("replaying its log results in " + conflict)
                     : shortLog(conflict);
         }
     }
 
     private UnknownMembersException shortLog(String conflict) {
         return new UnknownMembersException.ShortLog(
-                "its log ends before index " + recorded.applied().index() + " with " + conflict);
+                "its log ends before the applied index " + recorded.applied().index()
+                        + ", and results in " + conflict);
     }
 
     private Member completed(Member replayed) throws UnknownMembersException {
@@ -123,10 +124,12 @@ public final class ImportedMembers {
         Roles roles = Roles.of(recorded.members());
         if (!meta.confState().equals(Optional.of(roles))) {
             throw new UnknownMembersException(
-                    why + ", and nothing confirms the " + roles + " in its database");
+                    why + ", and no stored Raft configuration confirms the " + roles
+                            + " that its database lists");
         }
         LOGGER.warn(
-                "took the members from etcd's database, because {}: check their peer URLs members={}",
+                "imported the member list from etcd's database, because {}: check the peer URLs, which may be"
+                        + " outdated members={}",
                 why, describe(recorded.members()));
         return new KnownMembers(recorded, roles.learners()); // The lost files may have had an update of any learner.
     }

@@ -19,11 +19,11 @@ record MemberJson(@Nullable List<String> peerURLs, boolean isLearner, boolean is
         try {
             MemberJson member = new Gson().fromJson(text.toStringUtf8(), MemberJson.class);
             if (member == null) {
-                throw new JsonParseException("no text");
+                throw new JsonParseException("the member's JSON record is empty");
             }
             return member;
         } catch (JsonParseException malformed) {
-            throw new EntryRefusedException("a malformed member", malformed);
+            throw new EntryRefusedException("a malformed member record", malformed);
         }
     }
 

@@ -79,7 +79,9 @@ record MemberReplay(KnownMembers known, boolean isComplete, boolean isSnapshotCu
                 }
                 case CONF_CHANGE -> membership.apply(data).isPresent();
                 case CONF_CHANGE_V2 ->
-                    throw new EntryRefusedException("a joint change of the members");
+                    throw new EntryRefusedException(
+                            "a joint membership change (ConfChangeV2), which the import"
+                                    + " does not support");
             };
         } catch (EntryRefusedException refusal) {
             throw new UnknownMembersException(

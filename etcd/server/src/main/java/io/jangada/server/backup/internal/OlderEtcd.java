@@ -55,7 +55,9 @@ public final class OlderEtcd implements BoltVisitor {
             String version = ByteString.copyFrom(value).toStringUtf8();
             if (!KNOWN_VERSIONS.contains(version)) {
                 throw new IOException(
-                        "cannot convert a snapshot of version " + version + ", only up to 3.7.0");
+                        "cannot convert a snapshot of version " + version
+                                + " for an older etcd: only versions up"
+                                + " to 3.7.0 are supported");
             }
         } else if (!bucket.equals("cluster")) { // It has only the cluster's version, and the target of a downgrade.
             out.put(key, value);

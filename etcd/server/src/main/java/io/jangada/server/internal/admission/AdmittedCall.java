@@ -78,7 +78,7 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     }
 
     private void failed(Throwable unexpected) {
-        LOGGER.warn("request failed unexpectedly", unexpected);
+        LOGGER.warn("request failed unexpectedly: please report this stack trace", unexpected);
         end(Status.UNKNOWN.withCause(unexpected));
     }
 

@@ -274,7 +274,9 @@ public final class CallPermit implements Permit {
                 case BY_REQUEST -> Need.of(request);
                 case ROOT -> ROOT;
                 case NOBODY ->
-                    throw new IllegalStateException("a call of " + method.name() + " has begun");
+                    throw new IllegalStateException(
+                            "internal error: a call to " + method.name() + " was admitted,"
+                                    + " although no user may call that method");
             };
         }
 

@@ -96,10 +96,12 @@ final class Ending {
             return;
         }
         if (begins(State.FAILED)) {
-            LOGGER.error("member stopped by an unexpected failure", failure);
+            LOGGER.error(
+                    "member stopped by an unexpected failure: restart it, and report this stack trace",
+                    failure);
             end(failure);
         } else {
-            LOGGER.debug("a loop failed while the member was stopping", failure);
+            LOGGER.debug("an event loop failed while the member was stopping", failure);
         }
     }
 
@@ -111,7 +113,7 @@ final class Ending {
         if (begins(State.STOPPED)) {
             String line = StartErrors.removedLine(member);
             ScriptMessages.removed(member);
-            LOGGER.warn("{}; it stops", line);
+            LOGGER.warn("{}. The member stops", line);
             ready.completeExceptionally(new StartException(line));
             loop.schedule(() -> releaseThen(() -> stopped.complete(null)), REMOVED_DELAY_NANOS);
         }

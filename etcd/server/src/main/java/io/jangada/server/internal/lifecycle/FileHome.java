@@ -138,7 +138,8 @@ final class FileHome implements MemberHome {
         try {
             if (open != null && !open.awaitReleased(max.toMillis())) {
                 Loggers.SERVER.warn(
-                        "reads of the state have not ended: this process cannot open it again");
+                        "timed out closing the database, because reads are still running: this process cannot"
+                                + " reopen it until they finish");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

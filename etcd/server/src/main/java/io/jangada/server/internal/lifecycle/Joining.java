@@ -73,7 +73,7 @@ final class Joining {
     void check() throws StartException {
         if (others().isEmpty()) {
             throw new StartException("--initial-cluster-state is existing, but --initial-cluster"
-                    + " names no other member to ask");
+                    + " names no other member to ask: add a running member of the cluster to that flag");
         }
     }
 
@@ -100,13 +100,15 @@ final class Joining {
             for (HostPort from : outvoted) {
                 found.remove(from);
                 failures.append(' ').append(from)
-                        .append(" knows a member there, but the others disagree;");
+                        .append(" lists a member with this member's peer URLs, but the others disagree about its member ID;");
             }
             if (!found.isEmpty()) {
                 return ofMostMembers(found);
             }
             if (isLastRound) {
-                throw new StartException("cannot join:" + failures);
+                throw new StartException("cannot join:" + failures
+                        + " check that the other members are reachable,"
+                        + " and that etcdctl member add was run with this member's peer URLs");
             }
             pause();
         }
@@ -140,7 +142,7 @@ final class Joining {
                 throw new StartException("the member at " + answer.from()
                         + " belongs to cluster " + Long.toHexString(answer.roster().clusterId())
                         + ", not to the new one of --initial-cluster and --initial-cluster-token:"
-                        + " to join it, or to return to it without data, start with"
+                        + " to join that existing cluster, or to rejoin it after losing data, start with"
                         + " --initial-cluster-state existing");
             }
             if (!answer.origin().isUndecided()) {
@@ -208,20 +210,20 @@ final class Joining {
             Optional<Answer> answer = Roster.decode(reply.answer()).flatMap(roster -> Origin
                     .decode(reply.credential()).map(origin -> new Answer(other, roster, origin)));
             if (answer.isEmpty()) {
-                failures.append(' ').append(other).append(" answers in an unknown format;");
+                failures.append(' ').append(other).append(" responded in an unknown format;");
             }
             return answer;
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause() == null ? failed : failed.getCause();
             failures.append(' ').append(other).append(": ")
                     .append(cause instanceof TimeoutException
-                            ? "no answer within " + patience.answer().toMillis() + " ms"
+                            ? "no response within " + patience.answer().toMillis() + " ms"
                             : cause.getMessage())
                     .append(';');
             return Optional.empty();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new StartException("interrupted", stopped);
+            throw new StartException("interrupted while contacting the other members", stopped);
         }
     }
 
@@ -256,7 +258,7 @@ final class Joining {
             new CompletableFuture<Void>()
                     .completeOnTimeout(null, PAUSE.toMillis(), TimeUnit.MILLISECONDS).get();
         } catch (InterruptedException | ExecutionException stopped) {
-            throw new StartException("interrupted", stopped);
+            throw new StartException("interrupted while contacting the other members", stopped);
         }
     }
 }

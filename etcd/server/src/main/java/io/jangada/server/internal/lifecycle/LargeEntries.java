@@ -18,8 +18,8 @@ final class LargeEntries {
         private static final long serialVersionUID = 1L;
 
         private TooLargeException(long bytesMax) {
-            super("an entry of the log needs more memory than the " + bytesMax
-                    + " bytes that this member has for one");
+            super("applying a log entry needs more memory than the " + bytesMax
+                    + " bytes that this member's heap allows per entry");
         }
     }
 
@@ -49,8 +49,9 @@ final class LargeEntries {
         }
         hasWarned = true;
         Loggers.SERVER
-                .warn("an entry of the log was admitted for a larger heap: if this member runs"
-                        + " out of memory, give it more, or move its data directory away while"
-                        + " the others accept writes without it limit-bytes={}", bytesMax);
+                .warn("applying a log entry that was admitted for a larger heap than this member has. If the"
+                        + " member runs out of memory, increase its heap. Alternatively, if the other members"
+                        + " accept writes without it, move its data directory away and restart it limit-bytes={}",
+                        bytesMax);
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RebuildReason(long memberId, String what, @Nullable Throwable cause) {
 
-    private static final String OTHERS = ": start it again, and the other members rebuild it";
+    private static final String OTHERS = ": when it restarts, the other members rebuild it";
 
     /** The line for the operator. */
     public String message() {
@@ -48,7 +48,9 @@ public record RebuildReason(long memberId, String what, @Nullable Throwable caus
 
     /** The disk of {@code memberId} was full. It has room again, but the database does not recover. */
     static RebuildReason stuck(long memberId) {
-        return new RebuildReason(memberId, " has room on its disk again, but its database"
-                + " does not recover: start it again, and it continues from its log", null);
+        return new RebuildReason(memberId,
+                " has free disk space again, but its database did not resume writing:"
+                        + " when the member restarts, it recovers from its log",
+                null);
     }
 }

@@ -40,7 +40,8 @@ record RequestLoop(EventLoop loop) implements EventLoop {
             try {
                 task.run();
             } catch (RuntimeException unexpected) {
-                LOGGER.warn("request failed unexpectedly", unexpected);
+                LOGGER.warn("request failed unexpectedly: please report this stack trace",
+                        unexpected);
             }
         };
     }

@@ -79,7 +79,9 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
             GroupInternals.of(group.member().node())
                     .updateAddresses(GroupSettings.members(group.data().repair().peerUrls()));
         } catch (StartException malformed) {
-            Loggers.SERVER.warn("the stored peer URLs are not used reason=\"{}\"",
+            Loggers.SERVER.warn(
+                    "a peer URL in the member list is invalid, so this member keeps using its current"
+                            + " peer addresses reason=\"{}\"",
                     malformed.getMessage());
         }
     }

@@ -76,7 +76,10 @@ final class StateRepair {
             opened = openOnce(backend, keyCacheBytes);
         } catch (CorruptBackendException damaged) {
             requireOthers(earlierPeerUrls(), damaged);
-            LOGGER.error("the state cannot be read", damaged);
+            LOGGER.error(
+                    "the state cannot be read: the database is corrupt and will be rebuilt automatically;"
+                            + " check the disk",
+                    damaged);
             quarantine.setStateAside(earlierPeerUrls());
             opened = openOnce(backend, keyCacheBytes);
         }
@@ -106,18 +109,22 @@ final class StateRepair {
     static void requireOthers(Map<Long, List<String>> peerUrls, CorruptBackendException damaged)
             throws StartException {
         if (isAlone(peerUrls)) {
-            throw new StartException("the state is damaged, and this member began alone:"
-                    + " restore a backup in a new directory, and keep this one. If others joined since"
-                    + " and accept writes, remove this member and add it again instead ("
-                    + damaged.getMessage() + ")", damaged);
+            throw new StartException(
+                    "the state is damaged, and this member began alone, so it knows no peer to"
+                            + " recover from: keep this data directory, and restore a backup into a new one. If other"
+                            + " members have joined since and accept writes, remove this member and add it again instead ("
+                            + damaged.getMessage() + ")",
+                    damaged);
         }
     }
 
     /** The refusal of a member that has a {@code damaged} log, and nobody to replace it. */
     static StartException irreparable(WalCorruptException damaged) {
-        return new StartException("the log is damaged, and this member is alone: nothing was"
-                + " changed; keep the data directory, and restore a backup ("
-                + damaged.getMessage() + ")", damaged);
+        return new StartException(
+                "the log is damaged, and this member is alone, with no peer to recover from:"
+                        + " nothing was changed; keep the data directory, and restore a backup ("
+                        + damaged.getMessage() + ")",
+                damaged);
     }
 
     static boolean isAlone(Map<Long, List<String>> peerUrls) {
@@ -176,7 +183,9 @@ final class StateRepair {
         try {
             peerUrls = peerUrls();
         } catch (BackendException membersUnreadable) {
-            LOGGER.debug("the list of members cannot be read either", membersUnreadable);
+            LOGGER.debug(
+                    "cannot read the member list from the corrupt database, using earlier peer URLs",
+                    membersUnreadable);
             peerUrls = earlierPeerUrls();
         }
         if (peerUrls.size() <= 1) {
@@ -199,7 +208,8 @@ final class StateRepair {
             } catch (IOException unwritable) {
                 throw new UncheckedIOException(unwritable);
             }
-            LOGGER.info("rebuilt from the other members member={}",
+            LOGGER.info(
+                    "this member was rebuilt from the other members, and its CORRUPT alarm is cleared member={}",
                     Long.toHexString(identity.memberId()));
         } else if (corrupt && rebuilds && quarantine.step() == Step.NONE && peerUrls().size() > 1) {
             restart(Step.DIFFERS, peerUrls(), RebuildReason.differs(identity.memberId()));
@@ -213,9 +223,10 @@ final class StateRepair {
             // Each history had a majority. Only the operator knows which one is true.
             ending.leave(
                     new StartException(("member %x may have another history than the leader %x:"
-                            + " one side has started on the wrong directories. Check each member's volume. Only if"
-                            + " the others have your data and accept writes, move this data directory away, and"
-                            + " start again").formatted(identity.memberId(), left.leader().id())));
+                            + " either this member or the leader's majority was started on the wrong data"
+                            + " directories. Check each member's volume. Only if the other members have your data"
+                            + " and accept writes, move this data directory away and restart this member")
+                            .formatted(identity.memberId(), left.leader().id())));
             return;
         }
         boolean needsSnapshot = failure instanceof UnknownVersionException
@@ -251,8 +262,8 @@ final class StateRepair {
     /** The check before the first request has failed: the other members have different data. Server loop. */
     void refused() {
         ending.leave(new StartException("member " + Long.toHexString(identity.memberId())
-                + " found data inconsistency with peers: it does not serve; start it with"
-                + " --corrupt-member-rebuild and without the initial check, or move its data"
-                + " directory away while the others accept writes, to get their state"));
+                + " found data inconsistency with peers, and does not serve clients. To rebuild it from the other"
+                + " members, start it with --corrupt-member-rebuild and without the initial corruption check."
+                + " Alternatively, if the other members accept writes, move its data directory away and restart it"));
     }
 }

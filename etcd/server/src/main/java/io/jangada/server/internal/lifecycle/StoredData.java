@@ -45,7 +45,7 @@ final class StoredData {
         }
         Step step = data.quarantine.step();
         if (step == Step.LEFT || step == Step.DIFFERS) {
-            return List.of("the member has given up its state and its log");
+            return List.of("the member has marked its database and its log for a rebuild");
         }
         data.checkLog(data.checkState());
         return List.copyOf(data.losses);
@@ -77,7 +77,7 @@ final class StoredData {
                     || host.isOnlyVoter()) {
                 throw StateRepair.irreparable(damaged);
             }
-            losses.add("the log is damaged: " + damaged.getMessage());
+            losses.add("the log is corrupt: " + damaged.getMessage());
         }
     }
 }

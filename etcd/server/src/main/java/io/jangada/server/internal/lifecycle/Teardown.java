@@ -113,7 +113,8 @@ final class Teardown {
         try {
             return parts.pop().close().thenCompose(ignored -> close(parts));
         } catch (Exception failed) {
-            LOGGER.warn("closing failed", failed);
+            LOGGER.warn("failed to close a component of the member, continuing the shutdown",
+                    failed);
             return close(parts);
         }
     }

@@ -47,7 +47,9 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
             try (ReadView view = member.store().view()) {
                 if (Applier.version(view) < StoredStandby.FIRST_VERSION) {
                     out.onError(Status.UNIMPLEMENTED
-                            .withDescription("jangada: a member runs an earlier release")
+                            .withDescription(
+                                    "jangada: a member runs an earlier release that does not support"
+                                            + " standby clusters: upgrade all members")
                             .asRuntimeException());
                     return;
                 }

@@ -35,7 +35,8 @@ record CallRequest(String method, Metadata metadata, OptionalLong timeoutNanos, 
         String encoding = headers.get(CallHeaders.ENCODING, "identity").toString();
         if (!encoding.equals("identity") && !encoding.equals(CallHeaders.GZIP)) {
             throw Status.UNIMPLEMENTED
-                    .withDescription("grpc-encoding " + encoding + " is not identity or gzip")
+                    .withDescription(
+                            "grpc-encoding " + encoding + " is not supported: use identity or gzip")
                     .asException();
         }
         return new CallRequest(path.substring(1), CallHeaders.metadata(headers), nanos,

@@ -142,7 +142,9 @@ final class Frames {
                 flushSoon();
             }
         } catch (Http2Exception impossible) {
-            throw new IllegalStateException("consumed more than was received", impossible);
+            throw new IllegalStateException(
+                    "internal error: HTTP/2 flow control consumed more bytes than it received",
+                    impossible);
         }
     }
 
@@ -154,7 +156,9 @@ final class Frames {
             consume(stream, 0);
             flow.incrementWindowSize(stream, -bytes); // Netty would refill the larger window.
         } catch (Http2Exception impossible) {
-            throw new IllegalStateException("a window for " + bytes + " bytes", impossible);
+            throw new IllegalStateException(
+                    "internal error: failed to grow an HTTP/2 stream window by " + bytes + " bytes",
+                    impossible);
         }
         flushSoon();
     }

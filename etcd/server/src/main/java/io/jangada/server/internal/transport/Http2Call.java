@@ -139,7 +139,10 @@ final class Http2Call<A, B> extends ServedCall<A, B> {
                     isGzip && compresses && isWorthCompressing(bytes), frames.allocator());
         } catch (OutOfMemoryError noDirectMemory) {
             reset(); // Otherwise the client would wait for ever, or miss this message.
-            LOGGER.warn("a response is dropped reason=\"{}\"", noDirectMemory.getMessage());
+            LOGGER.warn(
+                    "out of memory while encoding a response: dropped it, and reset the client's stream"
+                            + " reason=\"{}\"",
+                    noDirectMemory.getMessage());
             return null;
         }
         tracer().outboundMessage(sent++);

@@ -98,7 +98,8 @@ public final class Http2Calls extends Http2FrameAdapter {
                     Status.INTERNAL.withDescription("this port serves only " + CallHeaders.GRPC));
         } else if (!HttpMethod.POST.asciiName().contentEquals(headers.method())) {
             refuse(stream, HttpResponseStatus.METHOD_NOT_ALLOWED, Status.INTERNAL
-                    .withDescription("the method " + headers.method() + " is not POST"));
+                    .withDescription(
+                            "the HTTP method is " + headers.method() + ", but gRPC requires POST"));
         } else {
             try {
                 CallRequest request = CallRequest.of(headers);

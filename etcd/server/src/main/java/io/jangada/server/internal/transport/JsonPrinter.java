@@ -201,7 +201,8 @@ public final class JsonPrinter {
                 yield known == null ? Integer.toString((int) value) : "\"" + known.getName() + "\"";
             }
             default -> throw new IllegalArgumentException(
-                    "cannot print " + field.getFullName() + " of type " + field.getType());
+                    "cannot convert field " + field.getFullName() + " to JSON: unsupported type "
+                            + field.getType());
         };
     }
 
@@ -213,7 +214,9 @@ public final class JsonPrinter {
             case WireFormat.WIRETYPE_FIXED32 -> in.getInt();
             case WireFormat.WIRETYPE_LENGTH_DELIMITED -> take(in, (int) varint(in)).remaining();
             default ->
-                throw new IllegalArgumentException("cannot skip a field of wire type " + wireType);
+                throw new IllegalArgumentException(
+                        "cannot convert the response to JSON: unsupported"
+                                + " protobuf wire type " + wireType);
         };
     }
 

@@ -52,7 +52,8 @@ final class Messages {
             }
             return buffer.setInt(1, buffer.readableBytes() - PREFIX_BYTES);
         } catch (IOException impossible) {
-            throw new UncheckedIOException("encoding into memory", impossible);
+            throw new UncheckedIOException(
+                    "internal error: failed to encode a message into a memory buffer", impossible);
         }
     }
 
@@ -63,7 +64,8 @@ final class Messages {
             message.writeTo(CodedOutputStream.newInstance(buffer.array(), PREFIX_BYTES,
                     bytes - PREFIX_BYTES));
         } catch (IOException impossible) {
-            throw new UncheckedIOException("encoding into memory", impossible);
+            throw new UncheckedIOException(
+                    "internal error: failed to encode a message into a memory buffer", impossible);
         }
         return buffer.setInt(1, bytes - PREFIX_BYTES).writerIndex(bytes);
     }

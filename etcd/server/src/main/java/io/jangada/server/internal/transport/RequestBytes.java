@@ -99,7 +99,9 @@ final class RequestBytes {
     <T> @Nullable T take(MethodDescriptor.Marshaller<T> marshaller) throws StatusException {
         if (count() < Messages.PREFIX_BYTES + checkedLength()) {
             if (isEnded && count() > 0) {
-                throw Status.INTERNAL.withDescription("the stream ends inside a message")
+                throw Status.INTERNAL
+                        .withDescription(
+                                "the client closed the stream in the middle of a gRPC message")
                         .asException();
             }
             return null;
@@ -107,7 +109,8 @@ final class RequestBytes {
         int flag = bytes.readUnsignedByte();
         if (flag > (mayBeGzip ? 1 : 0)) {
             throw Status.INTERNAL.withDescription(
-                    "the flag " + flag + " of a message does not fit the call's grpc-encoding")
+                    "the compression flag " + flag
+                            + " of a message is not valid for the call's grpc-encoding")
                     .asException();
         }
         ByteBuf encoded = bytes.readSlice(bytes.readInt());

@@ -63,7 +63,8 @@ final class RequestFlow<A> {
 
     private boolean hasTurn(int neededBytes) throws StatusException {
         if (hasOnlyRequest) { // The call might wait for its own turn.
-            throw Status.INTERNAL.withDescription("the method takes only one request")
+            throw Status.INTERNAL
+                    .withDescription("the method takes only one request, but the client sent more")
                     .asException();
         }
         if (turn == null && !waitsForTurn) {

@@ -143,8 +143,9 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
         } catch (StatusException refused) {
             fail(refused.getStatus());
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-            LOGGER.warn("request failed unexpectedly", unexpected);
-            fail(Status.UNKNOWN.withDescription("request failed unexpectedly"));
+            LOGGER.warn("request failed unexpectedly: please report this stack trace", unexpected);
+            fail(Status.UNKNOWN
+                    .withDescription("request failed unexpectedly: see the member's log"));
         } finally {
             inEvent = null;
         }
@@ -210,7 +211,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
         try (lifetime) {
             lastEvent.run();
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-            LOGGER.warn("request failed unexpectedly", unexpected);
+            LOGGER.warn("request failed unexpectedly: please report this stack trace", unexpected);
         }
     }
 

@@ -350,7 +350,7 @@ class EtcdEntriesTest {
                     new Deletions(view, 62_000).check(request.build());
                     assertThatThrownBy(() -> new Deletions(view, 61_999).check(request.build()))
                             .hasMessageContaining(
-                                    "needs 62000 bytes of memory, but this heap allows 61999");
+                                    "needs 62000 bytes of memory, but this member's heap allows only 61999");
                 }
             }
         }
@@ -368,7 +368,7 @@ class EtcdEntriesTest {
         assertRefused(directory -> directory.request(nested(200, putOp("deep"))),
                 "more than 300 levels of nested messages");
         assertRefused(directory -> directory.request(request().setVersionRaise(
-                VersionRaise.newBuilder().setVersion(99))), "a request of the unknown type 20003");
+                VersionRaise.newBuilder().setVersion(99))), "a request of unknown type 20003");
         assertRefused(directory -> directory.data(bytes("\u00ff")), "a malformed request");
         assertRefused(directory -> directory.change(ConfChangeType.ADD_NODE, 2, "{"),
                 "a malformed member");

@@ -171,13 +171,13 @@ class ImportedMembersTest {
     @Test
     void unconfirmedRecordsAreRefused() throws Exception {
         assertRefused(etcd(5, voter(1), learner(2)).confState(List.of(1L, 2L), NONE),
-                "nothing confirms the voters [1] and learners [2]");
+                "no stored Raft configuration confirms the voters [1] and learners [2]");
     }
 
     @Test
     void logThatContradictsTheConfStateIsRefused() throws Exception {
         assertRefused(promoted(3).confState(List.of(1L), List.of(2L)),
-                "its log gives voters [1, 2] and learners [], but its database has voters [1] and learners [2]");
+                "replaying its log results in voters [1, 2] and learners [], but its database has voters [1] and learners [2]");
     }
 
     @Test
@@ -187,13 +187,14 @@ class ImportedMembersTest {
 
     @Test
     void shortLogThatContradictsTheRecordsIsRefused() throws Exception {
-        assertRefused(founded(2, json(1, 9, "")), "its log ends before index 2", RESTART);
+        assertRefused(founded(2, json(1, 9, "")), "its log ends before the applied index 2",
+                RESTART);
     }
 
     @Test
     void shortLogThatContradictsTheConfStateIsRefused() throws Exception {
         assertRefused(founded(2, voter(1), learner(2)).confState(List.of(1L), List.of(2L)),
-                "its log ends before index 2", RESTART);
+                "its log ends before the applied index 2", RESTART);
     }
 
     @ParameterizedTest

@@ -201,16 +201,18 @@ public final class DataDirectory implements AutoCloseable {
     /** Throws if a rollback to etcd is running, or was interrupted. */
     public static void refuseDuringRollback(Path dataDir) throws StartException, IOException {
         if (new FileDisk().exists(dataDir.resolve(RETURNING))) {
-            throw new StartException("data directory " + dataDir + " is on its way back to etcd:"
-                    + " run jangada back-to-etcd again");
+            throw new StartException(
+                    "data directory " + dataDir + " is on its way back to etcd (a rollback is"
+                            + " unfinished): run jangada back-to-etcd again, then start etcd");
         }
     }
 
     private static void refuseForeignData(Path dataDir) throws StartException, IOException {
         Path directory = dataDir.resolve("member");
         if (!hasMember(dataDir) && new FileDisk().exists(dataDir.resolve(RESTORING))) {
-            throw new StartException("data directory " + dataDir + " has an unfinished restore:"
-                    + " run it again");
+            throw new StartException(
+                    "data directory " + dataDir + " has an unfinished restore: run the same"
+                            + " snapshot restore command again");
         }
         if (!hasMember(dataDir) && Files.isDirectory(directory) && !hasNoMember(directory)) {
             throw new StartException("data directory " + dataDir
@@ -256,8 +258,9 @@ public final class DataDirectory implements AutoCloseable {
             String lines = lines(file);
             Identity known = decode(lines, file.path());
             file.mend(lines);
-            LOGGER.info("continuing with the member in the data directory: --initial-cluster and"
-                    + " the other flags for a first start have no effect member={} cluster={}",
+            LOGGER.info(
+                    "the data directory is already initialized: --initial-cluster and the other bootstrap"
+                            + " flags have no effect member={} cluster={}",
                     Long.toHexString(known.memberId), Long.toHexString(known.clusterId));
             return known;
         }
@@ -295,7 +298,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static StartException inUse(Path dataDir, DirectoryLockedException locked) {
-        return new StartException("data directory " + dataDir + " is in use by another process",
+        return new StartException(
+                "data directory " + dataDir + " is in use by another process: stop that process,"
+                        + " or choose a different --data-dir",
                 locked);
     }
 
@@ -340,8 +345,9 @@ public final class DataDirectory implements AutoCloseable {
 
     private static Origin origin(String hex, Path file) throws StartException {
         return Origin.decode(Bytes.wrap(HexFormat.of().parseHex(hex)))
-                .orElseThrow(() -> new StartException(file + " has an origin that this program"
-                        + " cannot read: start the version that wrote it"));
+                .orElseThrow(() -> new StartException(file
+                        + " records how the cluster was created in a format"
+                        + " that this release cannot read: start the version that wrote it"));
     }
 
     /** The identity that was stored last. */
@@ -352,7 +358,8 @@ public final class DataDirectory implements AutoCloseable {
     /** Stores {@code next}, durably and atomically. Blocks. */
     public synchronized void replace(Identity next) throws IOException {
         if (closed) {
-            throw new IOException("the member has stopped");
+            throw new IOException(
+                    "cannot update the identity file, because the member has stopped");
         }
         file.store(encode(next));
         identity = next;

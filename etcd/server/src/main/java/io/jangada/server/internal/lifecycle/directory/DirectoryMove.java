@@ -78,7 +78,7 @@ public final class DirectoryMove {
     private static void requireFree(Path from, Path to) throws IOException {
         if (DISK.exists(to)) {
             throw new FileAlreadyExistsException(from.toString(), to.toString(),
-                    "both exist, move one of them away");
+                    "cannot rename, because the source and the destination both exist: move one of them away");
         }
     }
 

@@ -88,7 +88,8 @@ public final class Quarantine implements RebuildSteps {
         };
         if (!isReliable) {
             throw new IOException("the state in " + directory.resolveSibling("")
-                    + " is not reliable: the member was about to rebuild it from the others");
+                    + " is not reliable: the member was about to rebuild it from the other members. Use a"
+                    + " different member's data, or a backup");
         }
     }
 
@@ -128,8 +129,10 @@ public final class Quarantine implements RebuildSteps {
             int segments = new FileDisk().exists(walDirectory)
                     ? Wal.setAside(new FileDisk(), walDirectory)
                     : 0;
-            LOGGER.warn("state and log are set aside, the other members will rebuild this one"
-                    + " directory={} segments={}", directory, segments);
+            LOGGER.warn(
+                    "this member's state and log are set aside (renamed), and it will be rebuilt from the other members"
+                            + " directory={} segments={}",
+                    directory, segments);
             record(step == Step.LEFT ? Step.REBUILDS : Step.UNPROVEN, peerUrls);
         }
     }
@@ -137,8 +140,10 @@ public final class Quarantine implements RebuildSteps {
     @Override
     public void setStateAside(Map<Long, List<String>> urls) throws IOException {
         setAside("db");
-        LOGGER.warn("the state is set aside and will be rebuilt from snapshots and log, here or on"
-                + " other members directory={}", directory);
+        LOGGER.warn(
+                "the state is set aside: the corrupt database was renamed, and will be rebuilt from this"
+                        + " member's snapshot and log, or from the other members directory={}",
+                directory);
         record(step == Step.UNPROVEN ? step : Step.REBUILDS, urls);
     }
 
@@ -151,11 +156,13 @@ public final class Quarantine implements RebuildSteps {
     /** Reads the step and the URLs, and returns the text of the file. */
     private String read() throws IOException {
         String text = file.load().orElseThrow(
-                () -> new IOException(file.path() + " is damaged, and so is its copy"));
+                () -> new IOException(file.path()
+                        + " is damaged, and so is its copy: if the other members accept"
+                        + " writes, move the data directory away, and start again. Otherwise keep it, and restore a backup"));
         List<String> lines = text.lines().toList();
         step = Stream.of(Step.values()).filter(one -> one.line.equals(lines.getFirst())).findAny()
-                .orElseThrow(() -> new IOException(file.path() + " says \"" + lines.getFirst()
-                        + "\", which this program does not know: start the version that wrote it"));
+                .orElseThrow(() -> new IOException(file.path() + " contains \"" + lines.getFirst()
+                        + "\", which this release does not recognize: start the version that wrote it"));
         peerUrls = lines.stream().skip(1).map(line -> line.split(" ", 2))
                 .collect(Collectors.toUnmodifiableMap(parts -> Long.parseUnsignedLong(parts[0], 16),
                         parts -> List.of(parts[1].split(",", -1))));

@@ -66,7 +66,8 @@ public final class StoredMember {
                         ignored -> {}, ignored -> {}, Applier::check))) {
             store.defragment();
         } catch (RuntimeException failed) {
-            throw new IOException("the state of member " + Long.toHexString(identity.memberId())
+            throw new IOException("failed to defragment the database of member "
+                    + Long.toHexString(identity.memberId())
                     + ": " + failed.getMessage(), failed);
         }
     }
@@ -75,7 +76,9 @@ public final class StoredMember {
     public static Path directory(ServerConfig config) throws StartException {
         try {
             if (!DataDirectory.hasMember(config.dataDir())) {
-                throw new StartException("there is no member in " + config.dataDir());
+                throw new StartException(
+                        "there is no member in " + config.dataDir() + ": check that --data-dir"
+                                + " names a Jangada data directory");
             }
             return config.dataDir().resolve("member");
         } catch (IOException unreadable) {

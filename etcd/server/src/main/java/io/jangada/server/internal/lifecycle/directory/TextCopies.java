@@ -76,10 +76,15 @@ final class TextCopies implements TwoCopies.Layout<String> {
         for (Copy copy : copies.outdated()) {
             try {
                 copies.replace(copy, lines);
-                LOGGER.info("one of two copies was missing or damaged, and was written again"
-                        + " file={}", path(copy));
+                LOGGER.info(
+                        "one of two copies was missing or damaged, and this metadata file was rewritten from the intact copy"
+                                + " file={}",
+                        path(copy));
             } catch (IOException failed) {
-                LOGGER.warn("one of two copies is missing or damaged file={}", path(copy), failed);
+                LOGGER.warn(
+                        "one of two copies is missing or damaged, and rewriting this metadata file failed. The"
+                                + " member uses the intact copy; check the disk file={}",
+                        path(copy), failed);
             }
         }
     }

@@ -112,7 +112,9 @@ public final class ClientPorts implements AutoCloseable {
         int possible = descriptors.forClients();
         int wanted = config.limits().connectionsMax();
         if (possible < wanted) {
-            LOGGER.info("clients may have {} connections, not {}: the process may open {} files",
+            LOGGER.info(
+                    "clients may have {} connections, not {}: the open file limit is only {}. Raise it"
+                            + " (LimitNOFILE) to allow all of --max-client-connections",
                     possible, wanted, descriptors.max());
         }
     }
@@ -193,7 +195,9 @@ public final class ClientPorts implements AutoCloseable {
         }
         return await.apply(connections.drained(), max).thenAccept(isDrained -> {
             if (!isDrained) {
-                LOGGER.warn("the member stops with open requests waited={}ms", max.toMillis());
+                LOGGER.warn(
+                        "timed out waiting for open requests to finish, stopping the member anyway waited={}ms",
+                        max.toMillis());
             }
         });
     }

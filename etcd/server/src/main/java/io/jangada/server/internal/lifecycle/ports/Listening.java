@@ -114,7 +114,8 @@ public record Listening(SocketAddress address, Class<? extends ServerChannel> ch
             try {
                 Files.deleteIfExists(socket);
             } catch (IOException failed) {
-                LOGGER.warn("socket not removed file={}", socket, failed);
+                LOGGER.warn("failed to delete the Unix socket file after closing it file={}",
+                        socket, failed);
             }
         }
     }

@@ -51,14 +51,16 @@ public final class OriginKeeper implements Admission {
         Optional<Origin> theirs = Origin.decode(credential);
         if (theirs.isEmpty()) {
             return new Refused(
-                    "member %x cannot read the origin of member %x, which runs a later version"
+                    ("member %x cannot verify that member %x belongs to the same cluster, because that member runs"
+                            + " a later version: upgrade the older member")
                             .formatted(self, peer));
         }
         try {
             return verdict(origin().meet(self, peer, theirs.get(), random.nextLong()));
         } catch (IOException failed) {
-            return new Refused("member %x cannot store the origin of its cluster: %s"
-                    .formatted(self, failed));
+            return new Refused(
+                    "member %x cannot record in its identity file how the cluster was created; check its disk: %s"
+                            .formatted(self, failed));
         }
     }
 
@@ -72,8 +74,8 @@ public final class OriginKeeper implements Admission {
                 store(next);
                 yield new Refused(
                         next.isImported()
-                                ? "a majority of the imported members has not started yet"
-                                : "a majority of the restored members has not started yet");
+                                ? "a majority of the imported members has not started yet: start the remaining members"
+                                : "a majority of the restored members has not started yet: start the remaining members");
             }
             case Origin.Refused(String reason) -> new Refused(reason);
             case Origin.Superseded(String reason) -> new Removed(reason);
@@ -91,7 +93,10 @@ public final class OriginKeeper implements Admission {
     }
 
     private void logOrigin() {
-        LOGGER.info("the cluster is a new one, and refuses the members of earlier ones"
-                + " origin=\"{}\"", origin());
+        LOGGER.info(
+                "this cluster was created by a restore, an import or --force-new-cluster, and refuses members"
+                        + " of the previous cluster"
+                        + " origin=\"{}\"",
+                origin());
     }
 }

@@ -82,7 +82,7 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
         String path = new QueryStringDecoder(request.uri()).rawPath();
         if (request.decoderResult().cause() instanceof TooLongFrameException) {
             send(context, text(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
-                    "the first line or the headers are longer than " + HEADER_BYTES_MAX
+                    "the request line or the headers are longer than " + HEADER_BYTES_MAX
                             + " bytes"));
         } else if (request.decoderResult().isFailure()) {
             send(context, text(HttpResponseStatus.BAD_REQUEST, "Bad Request"));
@@ -102,7 +102,7 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
         } else {
             member.get().ifPresentOrElse(started -> listMembers(context, started),
                     () -> send(context, text(HttpResponseStatus.SERVICE_UNAVAILABLE,
-                            "the member is starting")));
+                            "the member is starting: retry later")));
         }
     }
 
@@ -125,7 +125,8 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
         try {
             started.shortReaders().execute(() -> send(context, members(started)));
         } catch (RejectedExecutionException busy) {
-            send(context, text(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many reads wait"));
+            send(context, text(HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    "too many reads are queued: retry later"));
         }
     }
 
@@ -164,7 +165,8 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException)) {
-            refused.accept("an HTTP request has failed: " + cause.getClass().getSimpleName());
+            refused.accept(
+                    "an HTTP request to the peer port failed: " + cause.getClass().getSimpleName());
         }
         ConnectionErrors.close(context, cause);
     }

@@ -133,7 +133,7 @@ public final class EtcdImport {
                     FileLock lock = open.tryLock()) {
                 if (lock == null) {
                     throw new StartException("data directory " + dataDir
-                            + " is in use by another process: etcd");
+                            + " is in use by another process: etcd. Stop etcd before Jangada imports its data");
                 }
             }
         }
@@ -171,7 +171,7 @@ public final class EtcdImport {
                         .equals(Files.getAttribute(dataDir, "unix:dev"))
                 && !DirectoryMove.attributes(member).isSymbolicLink()) {
             throw new StartException(member + " is a mount point, which the import cannot replace:"
-                    + " mount the volume as the data directory, with a directory member in it");
+                    + " mount the volume as the data directory, with etcd's files in a subdirectory named member");
         }
     }
 
@@ -186,7 +186,8 @@ public final class EtcdImport {
                     || (name.endsWith(".wal") && !EtcdLog.isFile(name));
             if (isJangadas
                     || (file.equals(places.keptLog()) && !ImportPlaces.etcdLog(file).isEmpty())) {
-                throw new StartException(file + " is left from an earlier import: move it away");
+                throw new StartException(
+                        file + " is left from an earlier import: move it out of --wal-dir");
             }
         }
     }

@@ -43,7 +43,8 @@ import java.util.TreeMap;
  * thread.
  */
 final class EtcdMember implements AutoCloseable {
-    private static final String START_ETCD = ": start etcd on the directory once more, stop it with SIGTERM, and try again."
+    private static final String START_ETCD = ": start etcd on the directory once more so that it updates its"
+            + " database, stop it with SIGTERM, and try again."
             + " etcd may need its quorum for that: see \"The imported members\" in docs/server/moving.md";
     /** The version of an imported state: the first whose program can read its origin. It must be the same in all later releases. */
     private static final int IMPORTED_VERSION = 4;
@@ -108,18 +109,21 @@ final class EtcdMember implements AutoCloseable {
             }
             return founded;
         } catch (EntryRefusedException refusal) {
-            throw refused("begins its log with " + refusal.getMessage());
+            throw refused(
+                    "cannot be imported, because its log starts with " + refusal.getMessage());
         }
     }
 
     private void checkDatabase(EntryId applied) throws StartException {
         if (applied.term() == 0) {
-            throw refused("is older than 3.5: save a snapshot with it, and restore that snapshot"
-                    + " (jangada snapshot restore)");
+            throw refused(
+                    "is older than 3.5, so it cannot be imported in place: save a snapshot with that etcd,"
+                            + " and restore that snapshot"
+                            + " (jangada snapshot restore)");
         }
         if (log.snapshotIndex() > applied.index()) {
             throw refused("has a snapshot of index " + log.snapshotIndex()
-                    + " that its database lacks, which is at " + applied.index() + START_ETCD);
+                    + ", but its database is only at index " + applied.index() + START_ETCD);
         }
     }
 
@@ -140,13 +144,16 @@ final class EtcdMember implements AutoCloseable {
             throw new StartException(StartErrors.removedLine(log.memberId()));
         }
         if (cluster.members().stream().noneMatch(one -> one.getID() == log.memberId())) {
-            throw refused("has a database without its member " + Long.toHexString(log.memberId())
+            throw refused("has a database that does not list its own member ID "
+                    + Long.toHexString(log.memberId())
                     + START_ETCD);
         }
     }
 
     private StartException refused(Entry entry, EntryRefusedException refusal) {
-        return refused("has an entry " + entry.index() + " that its database lacks, with "
+        return refused("has an entry " + entry.index()
+                + " that its database lacks. The import cannot apply this"
+                + " log entry, because it contains "
                 + refusal.getMessage() + START_ETCD);
     }
 

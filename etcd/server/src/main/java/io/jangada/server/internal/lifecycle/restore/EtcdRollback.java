@@ -95,8 +95,9 @@ public final class EtcdRollback {
     private void begin(long memberId) throws StartException, IOException {
         Path etcd = places.latest(ImportPlaces.KEPT_ETCD);
         if (!disk.exists(etcd)) {
-            throw new StartException("there is no data of etcd in " + etcd
-                    + ": save a snapshot, and restore it with etcdutl");
+            throw new StartException(
+                    "cannot roll back, because etcd's original data is not in " + etcd
+                            + ": save a snapshot, and restore it with etcdutl");
         }
         places.requireEtcdLog(etcd);
         requireOwn(etcd, memberId);
@@ -105,8 +106,9 @@ public final class EtcdRollback {
             kept = places.next(KEPT);
         }
         if (places.isLogApart() && !DirectoryMove.contents(keptLog(kept)).isEmpty()) {
-            throw new StartException(keptLog(kept) + " has the log of an earlier rollback: move it"
-                    + " away");
+            throw new StartException(
+                    keptLog(kept) + " has the log of an earlier rollback: move it out of"
+                            + " --wal-dir, and run the command again");
         }
         disk.createDirectories(kept);
         DirectoryMove.rename(etcd, places.returning());
@@ -120,7 +122,7 @@ public final class EtcdRollback {
             if (owner != memberId) {
                 throw new StartException("the write-ahead log in " + places.keptLogOf(etcd)
                         + " belongs to member " + Long.toHexString(owner) + ", not to "
-                        + Long.toHexString(memberId));
+                        + Long.toHexString(memberId) + ": check --data-dir and --wal-dir");
             }
         }
     }

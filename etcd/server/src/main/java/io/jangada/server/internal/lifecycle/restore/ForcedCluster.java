@@ -45,7 +45,8 @@ public final class ForcedCluster {
         try {
             EtcdImport.run(config);
             if (!DataDirectory.hasMember(config.dataDir())) {
-                LOGGER.info("--force-new-cluster has no effect: the data directory has no member");
+                LOGGER.info(
+                        "--force-new-cluster has no effect: the data directory has no member data yet");
                 return;
             }
             try (DataDirectory data = DataDirectory.open(config.dataDir(),
@@ -105,7 +106,9 @@ public final class ForcedCluster {
     private static MvccStore open(Path database) {
         RoomListener noWaiting = full -> {
             if (full) {
-                throw new IllegalStateException("no room on the disk of " + database);
+                throw new IllegalStateException(
+                        "the disk that holds " + database + " is full: free some space,"
+                                + " and run the same command again");
             }
         };
         RocksBackend rows = RocksBackend.open(database, Sizes.ofProcess().database(), ignored -> {},

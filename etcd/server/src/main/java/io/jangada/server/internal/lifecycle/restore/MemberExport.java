@@ -58,7 +58,7 @@ public final class MemberExport {
         Path directory = StoredMember.directory(config);
         if (!Files.isDirectory(config.walDir())) {
             throw new StartException("there is no write-ahead log in " + config.walDir()
-                    + ": --wal-dir says where it is");
+                    + ": set --wal-dir to the directory that contains it");
         }
         DirectoryLock lock = lock(directory, config);
         try (lock) {
@@ -85,7 +85,8 @@ public final class MemberExport {
             Path file) throws StartException, IOException {
         RoomListener noWaiting = full -> {
             if (full) {
-                throw new IllegalStateException("no room for temporary files beside " + file);
+                throw new IllegalStateException("not enough free space for temporary files next to "
+                        + file + ": free some space, or save to a different disk");
             }
         };
         try (MvccStore store = MvccStore.open(RocksBackend.open(copy.resolve("db"),
@@ -99,13 +100,18 @@ public final class MemberExport {
                     new Applier(store, identity.members(), new ApplyObserver() {}));
             try (ReadView view = store.view()) {
                 if (Applier.applied(view).index() == 0) {
-                    throw new StartException("the member has no state yet");
+                    throw new StartException(
+                            "the member has no state yet, so there is nothing to save: use a"
+                                    + " different member's data directory");
                 }
                 SnapshotFile.write(view, file);
             }
             return new LogEnd(log.last().term(), log.last().index(), log.uncommittedCount());
         } catch (UnknownVersionException unknown) {
-            throw new StartException(unknown.getMessage() + ": save another member", unknown);
+            throw new StartException(
+                    unknown.getMessage() + ": save the snapshot from a different member's"
+                            + " data directory",
+                    unknown);
         }
     }
 }

@@ -182,7 +182,8 @@ public final class SnapshotRestore {
         // The remains of an interrupted restore are replaced, and the log's directory is checked separately.
         if (!contents(directory).stream().allMatch(file -> file.equals(work)
                 || (walDir.startsWith(file) && !file.endsWith(MEMBER)))) {
-            throw new StartException(what + " " + directory + " is not empty");
+            throw new StartException(what + " " + directory
+                    + " is not empty: restore into a new or empty directory");
         }
     }
 

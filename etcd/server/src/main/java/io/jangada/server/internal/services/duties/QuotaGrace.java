@@ -79,8 +79,9 @@ public final class QuotaGrace {
         if (wantedBytes > 0) {
             hasWarned = true;
             LOGGER.warn(
-                    "the quota is too small for the uncompressed size of the database, which it counts"
-                            + " since the upgrade: writes go on for now; raise --quota-backend-bytes on all members to"
+                    "the quota is too small for the uncompressed size of the database, which counts toward the"
+                            + " quota since the upgrade. Writes are still accepted for now; raise"
+                            + " --quota-backend-bytes on all members to"
                             + " wanted-quota-bytes, or compact until half of the quota is free"
                             + " quota-size-bytes={} db-size-in-use-bytes={} wanted-quota-bytes={}",
                     member.config().quotaBackendBytes(), member.store().dbSizeInUseBytes(),
@@ -123,14 +124,18 @@ public final class QuotaGrace {
                     @Override
                     public void done(MessageLite response, long revision) {
                         LOGGER.info(
-                                "the quota counts uncompressed bytes from now on grace-bytes={}",
+                                "the quota counts uncompressed bytes from now on; if grace-bytes is above the"
+                                        + " quota, the database may temporarily grow to that size grace-bytes={}",
                                 next.getAsLong());
                         start();
                     }
 
                     @Override
                     public void failed(EtcdError error) {
-                        LOGGER.debug("grace of the quota not set yet reason={}", error);
+                        LOGGER.debug(
+                                "failed to update the temporary quota that applies after an upgrade,"
+                                        + " retrying reason={}",
+                                error);
                         start();
                     }
                 });

@@ -242,7 +242,8 @@ public final class Origin {
             case SNAPSHOT_FORMAT -> new Snapshot(from.getInt(), from.getLong(),
                     new RevisionBump(from.getLong(), from.get() != 0));
             case ETCD_FORMAT -> new Etcd(from.getLong(), from.getLong());
-            default -> throw new IllegalArgumentException("an origin of an unknown format");
+            default -> throw new IllegalArgumentException(
+                    "the record of how the cluster was created has an unknown format");
         };
         Force force = new Force(from.getLong(), from.getLong());
         return new Origin(source, Founders.read(from), force);

@@ -26,12 +26,13 @@ public final class SpaceService implements AutoCloseable {
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
     private static final Status TOO_MANY = Status.RESOURCE_EXHAUSTED.withDescription(
             "jangada: the member has reached its limit of " + SpaceScans.SCANS_MAX
-                    + " open scans; an abandoned one expires after "
+                    + " open scans of space usage (jangada du): retry later. An abandoned scan expires after "
                     + SpaceScans.IDLE_MAX.toSeconds() + " s");
     private static final Status UNKNOWN = Status.NOT_FOUND.withDescription(
-            "jangada: the scan has expired, the member has restarted, or a proxy has chosen another member; try again");
+            "jangada: space usage scan not found: the scan has expired, the member has restarted, or a proxy chose"
+                    + " a different member; start the scan again");
     private static final Status FAILED = Status.INTERNAL
-            .withDescription("jangada: the scan has failed: see the member's log");
+            .withDescription("jangada: the space usage scan failed: see the member's log");
 
     private final LocalMember member;
     private final SpaceScans scans;
@@ -77,7 +78,8 @@ public final class SpaceService implements AutoCloseable {
         try {
             response = scans.step(id);
         } catch (RuntimeException unreadable) {
-            LOGGER.warn("scan of the keys' space failed", unreadable);
+            LOGGER.warn("failed to read the database for a space usage scan (jangada du)",
+                    unreadable);
             out.onError(FAILED.asRuntimeException());
             return;
         } finally {

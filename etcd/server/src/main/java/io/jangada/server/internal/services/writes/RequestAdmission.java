@@ -49,8 +49,10 @@ public record RequestAdmission(long ownBytes) {
     /** Logs the limit for a request that was not admitted. The client gets only etcd's error, which names none. */
     public void logRefusal(ReadView view) {
         int version = Applier.version(view);
-        LOGGER.warn("a request needs more memory than a member has for it, and is refused"
-                + " request=\"{}\" limit-bytes={} smallest-member={} cluster-version={}",
+        LOGGER.warn(
+                "a request needs more memory than a member has for it, and is refused: split the request,"
+                        + " increase the heap of smallest-member, or finish any rolling upgrade request=\"{}\""
+                        + " limit-bytes={} smallest-member={} cluster-version={}",
                 "a deletion or transaction", bytesMax(view),
                 Members.all(view).stream()
                         .min(Comparator.comparingLong(one -> EntryMemory.of(one, version)))

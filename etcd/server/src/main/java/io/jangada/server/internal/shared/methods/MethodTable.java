@@ -131,7 +131,9 @@ public final class MethodTable {
             if (line.startsWith(" ")) {
                 ApiMethod method = row(service, line.strip().split(" +", -1));
                 if (methods.put(method.name(), method) != null) {
-                    throw new IllegalStateException("two rows for " + method.name());
+                    throw new IllegalStateException(
+                            "internal error: the gRPC method table has two entries for "
+                                    + method.name());
                 }
             } else {
                 service = line;

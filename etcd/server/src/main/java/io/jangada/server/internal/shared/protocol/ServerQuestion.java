@@ -141,7 +141,8 @@ public sealed interface ServerQuestion {
         try {
             return Member.parseFrom(in.rest().asByteBuffer());
         } catch (InvalidProtocolBufferException e) {
-            throw new MalformedFieldException("a member in invalid protobuf", e);
+            throw new MalformedFieldException(
+                    "the member record in a peer's request is not valid protobuf", e);
         }
     }
 }

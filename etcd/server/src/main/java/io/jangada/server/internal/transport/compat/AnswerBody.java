@@ -94,7 +94,7 @@ final class AnswerBody {
     void cancel() {
         over = true;
         Http2Exception closed = Http2Exception.streamError(stream.id(), Http2Error.STREAM_CLOSED,
-                "stream closed before its answer was written");
+                "stream closed before its response was written");
         waiting.forEach(payload -> payload.error(context(), closed));
         waiting.clear();
     }

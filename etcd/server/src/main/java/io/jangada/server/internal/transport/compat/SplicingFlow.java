@@ -66,7 +66,8 @@ final class SplicingFlow extends ForwardingFlow {
         if (resetting) {
             writeReset(stream);
             payload.error(channelHandlerContext(), Http2Exception.streamError(stream.id(),
-                    Http2Error.INTERNAL_ERROR, "the client does not read"));
+                    Http2Error.INTERNAL_ERROR,
+                    "the stream was reset, because the client stopped reading responses"));
             return;
         }
         AnswerBody body = bodies.isEmpty() ? null : bodies.get(stream);

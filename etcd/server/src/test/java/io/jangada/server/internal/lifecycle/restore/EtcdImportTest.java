@@ -249,9 +249,9 @@ class EtcdImportTest {
             file.seek(1_000);
             file.write(before ^ 1);
         }
-        assertRefused(data, "etcd's write-ahead log is damaged: " + log);
+        assertRefused(data, "etcd's write-ahead log is corrupt: " + log);
         Files.delete(log);
-        assertRefused(data, "--wal-dir says where");
+        assertRefused(data, "set --wal-dir to the directory");
         assertThat(data.resolve("member/snap/db")).exists();
     }
 

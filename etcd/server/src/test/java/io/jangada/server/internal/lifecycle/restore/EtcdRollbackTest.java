@@ -148,7 +148,7 @@ class EtcdRollbackTest {
         Files.delete(folder.resolve("data/member.etcd/snap/db"));
         assertRefused(config, "there is no file");
         DirectoryMove.delete(folder.resolve("data/member.etcd"));
-        assertRefused(config, "there is no data of etcd in");
+        assertRefused(config, "etcd's original data is not in");
     }
 
     private void assertRefused(ServerConfig config, String why) throws Exception {
@@ -180,7 +180,7 @@ class EtcdRollbackTest {
         job.prepare(folder);
         Path earlier = Files.createDirectory(folder.resolve("log/wal/member.jangada"));
         Files.createFile(earlier.resolve("0000000000000001.wal"));
-        assertRefused(job.etcd().config(folder), "an earlier rollback: move it away");
+        assertRefused(job.etcd().config(folder), "an earlier rollback: move it out of --wal-dir");
 
         Files.move(earlier, folder.resolve("away"));
         job.run(folder);
