@@ -9,7 +9,7 @@ public interface GroupPart {
     /** Called at each tick while the group is awake. */
     default void tick(long nowTick) {}
 
-    /** Whether the part waits for no tick. The group sleeps only if all parts are idle. */
+    /** Whether the part waits for no tick. The group {@linkplain Sleep sleeps} only if all parts are idle. */
     default boolean isIdle() {
         return true;
     }

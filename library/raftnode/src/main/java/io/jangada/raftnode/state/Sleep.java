@@ -12,17 +12,79 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Decides at each tick whether this member of a group may stop ticking (ADR 24). The member must have no open work, and must have applied
- * its whole log. The rest depends on its role:
+ * Decides at each tick whether this member of an idle group may <em>sleep</em>: stop ticking, and so stop sending and expecting
+ * Raft heartbeats. Other multi-Raft systems call this quiescence or hibernation.
+ *
+ * <h2>The problem</h2>
+ *
+ * A <em>host</em> is a process that runs one member each of many Raft groups. By default, every leader sends every follower ten
+ * heartbeats per second. With the responses, 10,000 idle groups of three would exchange 400,000 messages per second among the
+ * same three hosts. A leader cannot simply fall silent, because its followers could not tell an idle leader from a dead one.
+ *
+ * <p>So the hosts detect failures on behalf of all their groups. Two hosts send each other one <em>host heartbeat</em> four times
+ * per election timeout. Each host also keeps a table for each peer, with one {@link Row} per shared group:
  *
  * <pre>
- * a leader          a majority follows it, and each peer that runs the group follows it and has its whole log
- * a follower        its leader's host is alive, and says that it leads in this term
- * without a leader  it cannot win an election: it may not vote, or no peer runs the group
+ * LEADS(term)    my member is the leader in this term
+ * FOLLOWS(term)  my member needs no Raft heartbeats, because its leader's host reports LEADS for this term
+ * WAITS          my member needs Raft heartbeats: it knows no live leader, may not vote yet, or missed a commit index
+ * ABSENT         the group is not running here, or has lost its data and is queued for repair behind other groups
  * </pre>
  *
- * <p>Most events wake the group, and so does a change of a {@link Row} on which its sleep depends. Safety does not depend on this class. To the core,
- * sleep is only a slow clock, and leases do not count ticks.
+ * A changed row is sent within milliseconds, and resent until the peer confirms it. Unchanged rows are not sent, so a heartbeat
+ * between idle hosts has the same size for any number of groups. If a host exits, or is silent for an election timeout, its
+ * peers read all its rows as {@code ABSENT}.
+ *
+ * <h2>An example</h2>
+ *
+ * Group 7 runs on hosts A, B and C.
+ * <ol>
+ * <li>A wins the election for term 5, and reports {@code LEADS(5)}.
+ * <li>B and C apply their logs, and see A's row. They report {@code FOLLOWS(5)} and stop ticking, which stops their election
+ *     timers. A sees both rows, knows that both have its whole log, and stops ticking too. The group now sends nothing.
+ * <li>A client proposes a command on A. The proposal wakes A, and A's append wakes B and C. A still leads in term 5, so there is
+ *     no election. Each member sleeps again at its first tick after the work is done. No row has changed.
+ * <li>A loses power. After an election timeout without host heartbeats, B and C read A's row as {@code ABSENT}, which wakes them.
+ * <li>B and C {@linkplain #countSilence add the silent time} to their election timers, so that they need not wait a second
+ *     timeout. B wins term 6. Both then sleep again, because they are a majority and A is absent.
+ * <li>A restarts, and reports {@code WAITS}. That wakes B, which sends A the missing entries. All three sleep again.
+ * </ol>
+ *
+ * <h2>The rule</h2>
+ *
+ * Each member decides for itself; there is no sleep message, wake message or idle timeout. The member must have applied its whole
+ * log, and must have no pending work that needs ticks, such as a proposal, a read or a leadership transfer. In addition:
+ * <ul>
+ * <li>A <b>leader</b> sleeps if the members that are not absent form a majority, and each of those peers reports
+ *     {@code FOLLOWS} for this term and has the whole log. So a lagging follower keeps it awake, but a dead one does not.
+ * <li>A <b>follower</b> sleeps if its own row is {@code FOLLOWS}.
+ * <li>A member <b>without a leader</b> sleeps only if it could not win an election: it may not vote, or it needs other votes
+ *     and all its peers are absent.
+ * </ul>
+ * A member that is queued for repair sleeps even with unapplied entries. The leader wakes it when the repair starts.
+ *
+ * <p>A member wakes on any Raft message, and on any other {@link GroupEvent} that is not {@link GroupEvent.Quiet}. It also wakes
+ * when a peer's row changes, except that a follower ignores the rows of other followers. A follower can be awake while its leader
+ * sleeps. As long as the leader's row is {@code LEADS}, this class then resets the follower's election timer.
+ *
+ * <h2>Safety and limits</h2>
+ *
+ * To Raft, a sleeping member is a member with a slow clock, which Raft tolerates. A row never counts as a vote, as an
+ * acknowledgement or as the confirmation of a read. So a wrong row can only delay an election or cause a needless one.
+ * <ul>
+ * <li>A leader's read lease is measured by the clock, not in ticks, and host heartbeats do not renew it. It expires during sleep,
+ *     and the next linearizable read needs a round trip to a quorum.
+ * <li>A sleeping leader that is partitioned must first notice the silence, so it steps down up to one election timeout later than
+ *     a ticking leader. It cannot commit anything meanwhile.
+ * <li>A host sends host heartbeats only once it has a second group, or a peer sends them. So the etcd server, which has one group,
+ *     never sleeps. A peer whose release has no host heartbeats always counts as {@code WAITS}, and keeps its leader awake.
+ * </ul>
+ *
+ * <h2>The classes</h2>
+ *
+ * This class computes the member's row and applies the rule. {@code OwnRows} passes the row to {@link Heartbeats}, which has one
+ * {@code HeartbeatExchange} per peer to send rows and detect silence. Each {@link GroupPart} reports whether it has pending work.
+ * {@code GroupLoop} stops and restarts the ticks. ADR 24 records why this design was chosen.
  *
  * <p>Belongs to the node loop, unless a method says otherwise.
  */
@@ -155,10 +217,7 @@ public final class Sleep implements GroupPart {
         return group.status().isMajority(health::runsGroup);
     }
 
-    /*
-     * A follower may be awake while its leader sleeps. The host's heartbeat then stands for the leader's. The core gets a heartbeat that
-     * commits nothing and confirms no read, so it only restarts the election timer.
-     */
+    /* The heartbeat that stands in for a sleeping leader's commits nothing and confirms no read. It only resets the election timer. */
     private void tickCore() {
         unheardTicks++;
         timerTicks++;

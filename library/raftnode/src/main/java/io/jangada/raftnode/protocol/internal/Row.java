@@ -5,7 +5,7 @@ import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 
 /**
- * A member's part in one group, as its host tells a peer. Immutable.
+ * A member's part in one group, as its host reports it to a peer. {@code Sleep} explains how rows are used. Immutable.
  *
  * @param term the term in which the member leads or follows; otherwise 0
  */
