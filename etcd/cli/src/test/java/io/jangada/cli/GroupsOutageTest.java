@@ -148,7 +148,7 @@ class GroupsOutageTest {
         assertThat(run(1, "declare-new 5")).contains("a silent host may have its data");
         seeds.remove(service(2));
 
-        String plan = planId(await("declare-new 5", "The members [2] would vote"));
+        String plan = planId(await("declare-new 5", "Members [2] would start to vote"));
         assertThat(run(1, "declare-new 5 --confirm yes")).contains("is not the ID of a plan");
         assertThat(run(1, "declare-new 5 --confirm 00000000")).contains("mistyped");
         assertThat(host(2).node(5).orElseThrow().status().votes()).isFalse();
@@ -156,7 +156,7 @@ class GroupsOutageTest {
                 "\"waiting\":[\"2\"],\"hosts\":[\"1\",\"2\"]");
 
         write("first");
-        assertThat(run(1, "declare-new 5")).contains("host 1 has its log");
+        assertThat(run(1, "declare-new 5")).contains("host 1 has log entries");
     }
 
     @Test

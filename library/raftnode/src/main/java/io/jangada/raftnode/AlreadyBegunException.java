@@ -15,9 +15,9 @@ public final class AlreadyBegunException extends IllegalStateException {
 
     /** An exception for {@code member}; {@code peer} has reported that the group exists. */
     public AlreadyBegunException(long member, long group, long peer) {
-        super("group " + group + " already exists, without member "
-                + Long.toHexString(member) + ", as member " + Long.toHexString(peer)
-                + " reports: destroy this group on this host, start it with "
+        super("group " + group + " was already bootstrapped without member "
+                + Long.toHexString(member) + ", according to member " + Long.toHexString(peer)
+                + ": destroy this group on this host, start it with "
                 + "GroupStart.JOIN and an empty state, and let the group's leader add the member");
     }
 

@@ -36,8 +36,8 @@ public record AppliedState(EntryId last, ConfState confState) {
      */
     public static AppliedState decode(Bytes encoded) {
         if (encoded.size() < 2 * Long.BYTES) {
-            throw new IllegalArgumentException("an encoded applied state has more than "
-                    + 2 * Long.BYTES + " bytes, not " + encoded.size());
+            throw new IllegalArgumentException("cannot decode the AppliedState: expected more than "
+                    + 2 * Long.BYTES + " bytes, but got " + encoded.size());
         }
         FieldReader in = new FieldReader(encoded);
         return new AppliedState(new EntryId(in.int64(), in.int64()),

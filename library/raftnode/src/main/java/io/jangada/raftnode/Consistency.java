@@ -35,10 +35,11 @@ public sealed interface Consistency {
     record Stale(long minIndex, Duration maxLag) implements Consistency {
         public Stale {
             if (minIndex < 0) {
-                throw new IllegalArgumentException("minIndex is " + minIndex + ", below 0");
+                throw new IllegalArgumentException(
+                        "minIndex is " + minIndex + ", must not be negative");
             }
             if (maxLag.isNegative() || maxLag.isZero()) {
-                throw new IllegalArgumentException("maxLag is " + maxLag + ", not above 0");
+                throw new IllegalArgumentException("maxLag is " + maxLag + ", must be positive");
             }
         }
     }

@@ -65,26 +65,29 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
     public GroupConfig {
         members = List.copyOf(requireNonNull(members, "members"));
         skippedEntries = Set.copyOf(requireNonNull(skippedEntries, "skippedEntries"));
-        require(skippedEntries.size() <= SKIPPED_ENTRIES_MAX, "skippedEntries",
-                skippedEntries.size(), "in number, above " + SKIPPED_ENTRIES_MAX);
+        require(skippedEntries.size() <= SKIPPED_ENTRIES_MAX, "the size of skippedEntries",
+                skippedEntries.size(), "at most " + SKIPPED_ENTRIES_MAX);
         requireNonNull(start, "start");
-        require(tick.compareTo(Duration.ofMillis(1)) >= 0, "tick", tick.toNanos(),
-                "nanoseconds, below 1 ms");
-        require(heartbeatTicks >= 1, "heartbeatTicks", heartbeatTicks, "below 1");
+        require(tick.compareTo(Duration.ofMillis(1)) >= 0, "tick (in nanoseconds)", tick.toNanos(),
+                "at least 1 ms");
+        require(heartbeatTicks >= 1, "heartbeatTicks", heartbeatTicks, "at least 1");
         require(electionTimeoutTicks > heartbeatTicks, "electionTimeoutTicks",
-                electionTimeoutTicks, "not above heartbeatTicks " + heartbeatTicks);
+                electionTimeoutTicks, "greater than heartbeatTicks, which is " + heartbeatTicks);
         require(electionTimeoutTicks <= RaftConfig.ELECTION_TIMEOUT_TICKS_MAX,
                 "electionTimeoutTicks", electionTimeoutTicks,
-                "above " + RaftConfig.ELECTION_TIMEOUT_TICKS_MAX);
-        require(snapshotCount >= 1, "snapshotCount", snapshotCount, "below 1");
-        require(catchUpEntries >= 0, "catchUpEntries", catchUpEntries, "below 0");
-        require(proposalTimeout.compareTo(tick) >= 0, "proposalTimeout",
-                proposalTimeout.toNanos(), "nanoseconds, below the tick");
-        require(!members.isEmpty(), "members", 0, "in number: at least this member");
+                "at most " + RaftConfig.ELECTION_TIMEOUT_TICKS_MAX);
+        require(snapshotCount >= 1, "snapshotCount", snapshotCount, "at least 1");
+        require(catchUpEntries >= 0, "catchUpEntries", catchUpEntries, "at least 0");
+        require(proposalTimeout.compareTo(tick) >= 0, "proposalTimeout (in nanoseconds)",
+                proposalTimeout.toNanos(), "at least one tick");
+        require(!members.isEmpty(), "the size of members", 0, "at least 1: list this member");
         for (Member member : members) {
             long id = member.id();
             long times = members.stream().filter(one -> one.id() == id).count();
-            require(times == 1, "members", times, "times member " + Long.toHexString(id));
+            if (times > 1) {
+                throw new IllegalArgumentException("member " + Long.toHexString(id) + " appears "
+                        + times + " times in GroupConfig.members: list each member once");
+            }
         }
         if (start == GroupStart.NEW) {
             checkAddresses(members);
@@ -109,7 +112,7 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
 
     private static void require(boolean holds, String name, long value, String bound) {
         if (!holds) {
-            throw new IllegalArgumentException(name + " is " + value + " " + bound);
+            throw new IllegalArgumentException(name + " is " + value + ", must be " + bound);
         }
     }
 

@@ -45,7 +45,8 @@ public record GroupLimits(int proposalBytesMax, int pendingProposalsMax, int pen
         atLeastOne("appendBytesMax", appendBytesMax);
         if (appendBytesMax > APPEND_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "appendBytesMax is " + appendBytesMax + ", above " + APPEND_BYTES_MAX);
+                    "appendBytesMax is " + appendBytesMax + ", must be at most "
+                            + APPEND_BYTES_MAX);
         }
     }
 
@@ -93,7 +94,7 @@ public record GroupLimits(int proposalBytesMax, int pendingProposalsMax, int pen
 
     private static void atLeastOne(String name, long value) {
         if (value < 1) {
-            throw new IllegalArgumentException(name + " is " + value + ", below 1");
+            throw new IllegalArgumentException(name + " is " + value + ", must be at least 1");
         }
     }
 }

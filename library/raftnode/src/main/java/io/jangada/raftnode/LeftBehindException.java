@@ -16,11 +16,12 @@ public final class LeftBehindException extends RuntimeException {
 
     /** An exception for {@code member}, which has received a message from {@code leader}. */
     public LeftBehindException(long member, long group, Member leader) {
-        super("member " + Long.toHexString(member) + " may have its own history of group " + group
-                + ", which has other members, led by " + Long.toHexString(leader.id()) + ": the "
-                + "data directory was emptied, or is an old copy, unless the leader's is. Check that the"
+        super("member " + Long.toHexString(member) + " may have diverged from group " + group
+                + ", which is running with other members under leader "
+                + Long.toHexString(leader.id())
+                + ". The data directory of either this member or that leader was emptied or replaced by an old copy. Check that the"
                 + " leader has your data. Export the group here if you need"
-                + " the writes that it accepted alone. Then destroy this group on this host, and"
+                + " the writes that only this member accepted. Then destroy this group on this host, and"
                 + " start it with GroupStart.JOIN and an empty state");
         this.leader = leader;
     }

@@ -15,7 +15,7 @@ public record Member(long id, List<HostPort> addresses) {
     public Member {
         addresses = List.copyOf(Objects.requireNonNull(addresses, "addresses"));
         if (id == 0) {
-            throw new IllegalArgumentException("member id 0 means nobody");
+            throw new IllegalArgumentException("member id 0 is reserved: use a non-zero ID");
         }
     }
 
@@ -27,7 +27,8 @@ public record Member(long id, List<HostPort> addresses) {
     private static HostPort parse(String address) {
         int colon = address.lastIndexOf(':');
         if (colon < 0) {
-            throw new IllegalArgumentException("address " + address + " has no port");
+            throw new IllegalArgumentException(
+                    "address " + address + " has no port: use HOST:PORT");
         }
         String host = address.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
@@ -36,7 +37,8 @@ public record Member(long id, List<HostPort> addresses) {
         try {
             return new HostPort(host, Integer.parseInt(address.substring(colon + 1)));
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("address " + address + " has no port", e);
+            throw new IllegalArgumentException(
+                    "address " + address + " has no valid port number: use HOST:PORT", e);
         }
     }
 }

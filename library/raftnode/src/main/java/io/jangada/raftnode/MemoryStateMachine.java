@@ -69,7 +69,8 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
     @Override
     public StateSnapshot snapshot() {
         try {
-            return new Saved(at, requireNonNull(state.save(), "save() has returned null"));
+            return new Saved(at,
+                    requireNonNull(state.save(), "MemoryState.save() must not return null"));
         } catch (Exception | StackOverflowError | LinkageError | AssertionError own) {
             return new Unsaved(at, own);
         }
@@ -88,7 +89,7 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            throw new IOException("the state machine's save() has failed", why);
+            throw new IOException("the state machine's save() failed", why);
         }
 
         @Override

@@ -16,6 +16,6 @@ public final class NewerVersionException extends RuntimeException {
      */
     public NewerVersionException(String what, int found, int known) {
         super(what + " has version " + found + ", but this program knows version " + known
-                + ": start the version that the other members run");
+                + " at most: upgrade this member to the version that the other members run");
     }
 }

@@ -52,11 +52,12 @@ public final class RaftHostBuilder {
 
     RaftHostBuilder(long clusterId, long memberId, Path directory) {
         if (memberId == 0) {
-            throw new IllegalArgumentException("member id 0 means nobody");
+            throw new IllegalArgumentException("member id 0 is reserved: use a non-zero ID");
         }
         if (Stamp.isStamp(memberId)) {
-            throw new IllegalArgumentException("member id " + Long.toHexString(memberId)
-                    + " is reserved, like all from " + Long.toHexString(Stamp.FIRST_ID) + " to "
+            throw new IllegalArgumentException("member ID " + Long.toHexString(memberId)
+                    + " is reserved: choose an ID outside the range "
+                    + Long.toHexString(Stamp.FIRST_ID) + " to "
                     + Long.toHexString(Stamp.LAST_ID));
         }
         Objects.requireNonNull(directory, "directory");
@@ -162,7 +163,8 @@ public final class RaftHostBuilder {
      */
     public RaftHostBuilder logDiskBytesMax(long value) {
         if (value < 0) {
-            throw new IllegalArgumentException("logDiskBytesMax is " + value + ", below 0");
+            throw new IllegalArgumentException(
+                    "logDiskBytesMax is " + value + ", must not be negative");
         }
         logDiskBytesMax = value;
         return this;
@@ -186,7 +188,7 @@ public final class RaftHostBuilder {
      */
     public RaftHostBuilder version(int value) {
         if (value < 1) {
-            throw new IllegalArgumentException("version is " + value + ", below 1");
+            throw new IllegalArgumentException("version is " + value + ", must be at least 1");
         }
         version = value;
         return this;
@@ -218,7 +220,8 @@ public final class RaftHostBuilder {
     public RaftHostBuilder applyThreads(int value) {
         if (value < 1 || value > ApplyPool.THREADS_MAX) {
             throw new IllegalArgumentException(
-                    "applyThreads is " + value + ", not in [1, " + ApplyPool.THREADS_MAX + "]");
+                    "applyThreads is " + value + ", must be between 1 and "
+                            + ApplyPool.THREADS_MAX);
         }
         applyThreads = value;
         return this;
@@ -277,7 +280,8 @@ public final class RaftHostBuilder {
                 || snapshotBytesPerSecondMax != 0;
         if (network != null && ownNetworkWanted) {
             throw new IllegalArgumentException("peerTls, peerCompression and"
-                    + " snapshotBytesPerSecondMax cannot be combined with a network of your own");
+                    + " snapshotBytesPerSecondMax cannot be combined with a custom network: omit either those"
+                    + " options or the call to network()");
         }
         if (loops == null) {
             loops = new ThreadEventLoops();

@@ -89,7 +89,7 @@ public final class RaftNode<R> {
     public CompletableFuture<ProposalResult<R>> proposeAsLeader(Bytes command, long term,
             int version) {
         if (term < 1) {
-            throw new IllegalArgumentException("term is " + term + ", below 1");
+            throw new IllegalArgumentException("term is " + term + ", must be at least 1");
         }
         return running.get().proposals().propose(command, version, term)
                 .thenApply(result -> result instanceof ProposalResult.Refused<R> refused
@@ -184,7 +184,7 @@ public final class RaftNode<R> {
         Map<Long, Integer> copy = Map.copyOf(byMember);
         if (copy.containsKey(0L)) {
             throw new IllegalArgumentException(
-                    "leaderPriorities has member id 0, which means nobody");
+                    "leaderPriorities has member id 0, which is not a valid ID");
         }
         running.whenSet(node -> node.inbox().post(new GroupEvent.PrioritiesSet(copy)));
     }
@@ -240,7 +240,7 @@ public final class RaftNode<R> {
     public CompletableFuture<StateComparison> compareMembers(Duration within) {
         if (!within.isPositive() || within.toDays() > 365) {
             throw new IllegalArgumentException(
-                    "within is " + within + ", not from 1 ns to 365 days");
+                    "the timeout 'within' is " + within + ", must be between 1 ns and 365 days");
         }
         return running.get().call(result -> new GroupEvent.CompareMembers(within, result));
     }

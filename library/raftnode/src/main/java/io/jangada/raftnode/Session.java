@@ -58,7 +58,7 @@ public final class Session<R> {
             Bytes command, int version, Duration within) {
         if (!within.isPositive() || within.toDays() > 365) {
             throw new IllegalArgumentException(
-                    "within is " + within + ", not from 1 ns to 365 days");
+                    "the timeout 'within' is " + within + ", must be between 1 ns and 365 days");
         }
         return node.running().ownSession().call(requireNonNull(command, "command"), version, within)
                 .thenApply(result -> (ProposalResult<R>) result);

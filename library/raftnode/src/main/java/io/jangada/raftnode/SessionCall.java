@@ -94,7 +94,8 @@ public final class SessionCall<R> {
     }
 
     private static IllegalStateException misread(SessionAnswer<?> answer) {
-        return new IllegalStateException("a call was answered as " + answer);
+        return new IllegalStateException(
+                "internal error: a session call got the unexpected response " + answer);
     }
 
     /** The first final result counts. */

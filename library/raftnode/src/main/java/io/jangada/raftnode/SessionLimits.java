@@ -21,8 +21,10 @@ public record SessionLimits(int countMax, long bytesMax, Duration idleMax) {
 
     public SessionLimits {
         if (countMax < 1 || bytesMax < 1 || idleMax.toMillis() < 1) {
-            throw new IllegalArgumentException("limits below 1: countMax " + countMax
-                    + ", bytesMax " + bytesMax + ", idleMax " + idleMax);
+            throw new IllegalArgumentException(
+                    "each session limit must be at least 1 (1 ms for idleMax), but"
+                            + " got countMax " + countMax
+                            + ", bytesMax " + bytesMax + ", idleMax " + idleMax);
         }
     }
 

@@ -66,8 +66,9 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     private SessionStateMachine(StateMachine<R> machine, ResultCodec<R> codec, SessionSetup setup) {
         if (machine.isPersistent() && !(machine instanceof StagedStateMachine)) {
-            throw new IllegalArgumentException("the state machine behind the sessions has a storage"
-                    + " of its own; sessions need one in memory, or a StagedStateMachine");
+            throw new IllegalArgumentException(
+                    "SessionStateMachine cannot wrap a persistent state machine unless"
+                            + " it implements StagedStateMachine: implement that interface, or keep the state in memory");
         }
         this.machine = machine;
         this.codec = codec;
@@ -86,7 +87,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     public SessionStateMachine<R> addedInVersion(int version) {
         if (version < 2) {
             throw new IllegalArgumentException("version is " + version
-                    + ", below 2: the program without sessions has at least version 1");
+                    + ", must be at least 2, because the program had at least version 1 before it added sessions");
         }
         return new SessionStateMachine<>(machine, codec, new SessionSetup(setup.limits(), version));
     }
@@ -270,7 +271,8 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         try {
             table.writeTo(new DataOutputStream(sessions));
         } catch (IOException e) {
-            throw new UncheckedIOException("memory does not fail", e);
+            throw new UncheckedIOException(
+                    "internal error: writing the session table to a byte array failed", e);
         }
         return new Both(at, Bytes.wrap(sessions.toByteArray()), machine.snapshot());
     }

@@ -109,7 +109,7 @@ public interface StateMachine<R> {
      */
     default void restoreFiles(AppliedState at, Path directory) throws IOException {
         throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement restoreFiles");
+                getClass().getName() + " must implement restoreFiles to use file snapshots");
     }
 
     /**

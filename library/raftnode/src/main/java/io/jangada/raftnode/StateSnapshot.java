@@ -38,7 +38,7 @@ public interface StateSnapshot extends StateWriter, AutoCloseable {
      */
     default AppliedState writeFiles(Path directory) throws IOException {
         throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement writeFiles");
+                getClass().getName() + " must implement writeFiles to use file snapshots");
     }
 
     /** Releases the snapshot. */

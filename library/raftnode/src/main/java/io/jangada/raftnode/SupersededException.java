@@ -12,16 +12,21 @@ public final class SupersededException extends RuntimeException {
 
     /** An exception for a member that has heard of the recovered {@code generation} of {@code group}. */
     public SupersededException(long group, int generation) {
-        super("another member has recovered group " + group + " as generation " + generation
-                + ", without this one, which may have the last copy of some writes. Export the group here. Once the recovered group serves,"
+        super("another member has recovered group " + group + " from quorum loss, as generation "
+                + generation
+                + ". This member is not part of the recovered group, and may have the last copy of some writes."
+                + " Export the group here. Once the recovered group serves requests,"
                 + " destroy the group here, start it with GroupStart.JOIN and an empty state, and let the leader add this member."
                 + " If the recovered group is lost for good, call planRecovery here instead");
     }
 
     /** An exception for a member that has heard of recoveries that did not know of each other, and have begun the generations {@code rivals}. */
     public SupersededException(long group, List<Integer> rivals) {
-        super("rival recoveries have continued group " + group + " as the generations " + rivals
-                + ". Each may have acknowledged writes, so all members stop and keep their data. Export the group on each member. Then call"
+        super("conflicting recoveries: group " + group
+                + " was recovered from quorum loss independently on several"
+                + " members, as generations " + rivals
+                + ". Each recovered group may have acknowledged writes, so all members stop and keep their data."
+                + " Export the group on each member. Then call"
                 + " planRecovery on a member of the generation that you want to keep, and recover the group there");
     }
 }

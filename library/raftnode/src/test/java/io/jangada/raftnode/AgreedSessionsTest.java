@@ -119,7 +119,7 @@ class AgreedSessionsTest {
                         : method.invoke(inner, arguments)));
 
         assertThatIllegalStateException().isThrownBy(() -> program.start(1))
-                .withMessageContaining("forward each call of isPersistent");
+                .withMessageContaining("delegate every isPersistent call");
         wrap(program.withSessions(MANY)).start(1, 2, 3).write(1, PLAIN);
 
         program.assertAllHave("a");
@@ -138,7 +138,7 @@ class AgreedSessionsTest {
         assertThat(Session.open(program.sessions(3))).isCompletedExceptionally();
         program.writeUnstamped(PLAIN);
 
-        assertThat(program.problem(3, GroupProblem.FAILED)).contains("on the caller's thread");
+        assertThat(program.problem(3, GroupProblem.FAILED)).contains("on the calling thread");
         wrap(program.withSessions(MANY)).restart(3);
         program.assertAllHave("a");
     }
@@ -173,7 +173,7 @@ class AgreedSessionsTest {
         program.writeUnstamped(PLAIN);
         var lastRun = hadSessions ? wrap(program.withSessions(MANY)).wrapper : program.wrapper;
 
-        assertRefused(program.withSessions(MANY), "the state machine of its last run");
+        assertRefused(program.withSessions(MANY), "the state machine that it used last");
         program.wrapper = lastRun;
         program.restart(1, 2, 3);
         program.takeSnapshots(1, 2, 3);
@@ -199,7 +199,7 @@ class AgreedSessionsTest {
 
         program.writeUnstamped(SessionSetup.MARK.concat(PLAIN));
 
-        assertThat(program.problem(3, GroupProblem.FAILED)).contains("has added sessions");
+        assertThat(program.problem(3, GroupProblem.FAILED)).contains("now uses sessions");
         withAddedSessions(program).restart(1, 2, 3);
         program.assertAllHave("a");
     }

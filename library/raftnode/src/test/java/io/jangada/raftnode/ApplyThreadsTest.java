@@ -210,7 +210,7 @@ final class ApplyThreadsTest {
     void theNumberOfThreadsHasLimits(int threads) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RaftHost.builder(7, 1, Path.of("/member")).applyThreads(threads))
-                .withMessage("applyThreads is " + threads + ", not in [1, 1024]");
+                .withMessage("applyThreads is " + threads + ", must be between 1 and 1024");
     }
 
     private void start(int threads, int groupCount) throws IOException {

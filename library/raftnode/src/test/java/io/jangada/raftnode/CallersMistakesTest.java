@@ -175,7 +175,8 @@ class CallersMistakesTest {
         GroupConfig group = GroupConfig.builder(1, GroupStart.NEW, two).build();
 
         assertThatIllegalArgumentException().isThrownBy(() -> host.start(group, new Journal()))
-                .withMessage("group 1 has other members, and member 1 does not listen for them");
+                .withMessage(
+                        "group 1 has other members, but member 1 does not listen for peer connections: set RaftHostBuilder.listen");
 
         assertThat(propose(start(1))).isInstanceOf(ProposalResult.Applied.class);
     }
@@ -189,10 +190,10 @@ class CallersMistakesTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GroupConfig.builder(1, GroupStart.NEW, ALONE)
                         .electionTimeoutTicks((1 << 20) + 1).build())
-                .withMessage("electionTimeoutTicks is 1048577 above 1048576");
+                .withMessage("electionTimeoutTicks is 1048577, must be at most 1048576");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GroupLimits.DEFAULT.withAppendBytesMax((64 << 20) + 1))
-                .withMessage("appendBytesMax is 67108865, above 67108864");
+                .withMessage("appendBytesMax is 67108865, must be at most 67108864");
 
         RaftNode<Integer> largest = Cluster.of(1, builder -> builder
                 .electionTimeoutTicks(1 << 20)
@@ -221,7 +222,7 @@ class CallersMistakesTest {
             RaftNode<Integer> unused = elsewhere.start(GroupConfig.builder(1, GroupStart.NEW,
                     List.of(Member.of(1, "127.0.0.1:1"))).build(), new Journal());
             assertThat(log.beginningWith("member 1 listens at")).singleElement().asString()
-                    .contains("look for it at [127.0.0.1:1]", "correct RaftHostBuilder.listen");
+                    .contains("connect to it at [127.0.0.1:1]", "correct RaftHostBuilder.listen");
         }
     }
 
@@ -273,7 +274,8 @@ class CallersMistakesTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GroupConfig.builder(1, GroupStart.NEW, twice).build())
-                .withMessage("members is 2 times member 1");
+                .withMessage(
+                        "member 1 appears 2 times in GroupConfig.members: list each member once");
     }
 
     @Test

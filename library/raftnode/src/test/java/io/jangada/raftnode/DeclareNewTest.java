@@ -76,7 +76,7 @@ class DeclareNewTest {
         Declaration plan = plan(2);
         hosts.cluster.stalls.stallLog(2);
 
-        assertThatThrownBy(() -> declare(2, plan)).hasMessageContaining("have not confirmed");
+        assertThatThrownBy(() -> declare(2, plan)).hasMessageContaining("did not confirm");
 
         hosts.cluster.stalls.resumeLog(2);
         hosts.write(2, 1, "once it is stored");
@@ -105,7 +105,8 @@ class DeclareNewTest {
 
         hosts.crash(5);
 
-        assertThatThrownBy(() -> declare(2, plan)).hasMessageContainingAll("hosts [5]", "silent");
+        assertThatThrownBy(() -> declare(2, plan)).hasMessageContainingAll("hosts [5]",
+                "did not respond");
         assertStillWaits();
     }
 
@@ -114,12 +115,14 @@ class DeclareNewTest {
         replaceDisksAndBegin();
         intercept(2, PeerMessage.HistoryWanted.class);
 
-        assertRefused("hosts [1, 3] may have its data, and are silent");
+        assertRefused("hosts [1, 3] did not respond, and may have the group's data");
     }
 
     @ParameterizedTest
-    @CsvSource({"runs, has its log", "stored, has its log", "discarded, has seen an election",
-        "destroyed, has seen an election", "replaced, has the later generation 1"})
+    @CsvSource({"runs, has log entries", "stored, has log entries",
+        "discarded, has seen an election",
+        "destroyed, has seen an election",
+        "replaced, 'has a later group with the same number, generation 1'"})
     void founderThatHasSeenALeaderRefutes(String state, String evidence) throws IOException {
         start(ALL, 1, 2, 3);
         replaceDisks();
@@ -158,7 +161,7 @@ class DeclareNewTest {
         }
         start(ALL, 1, 2, 3);
 
-        assertRefused("host 1 remembers that a peer had entries");
+        assertRefused("host 1 has a record that a peer stored log entries");
     }
 
     @Test
@@ -172,7 +175,7 @@ class DeclareNewTest {
         replaceDisks();
         start(config(1, NEW, 2), 2);
 
-        assertRefused("host 4 has its log");
+        assertRefused("host 4 has log entries");
     }
 
     @Test
@@ -181,7 +184,7 @@ class DeclareNewTest {
         start(config(1, NEW, 2), 2);
         start(config(1, NEW, 3), 3);
 
-        assertRefused("its founders disagree");
+        assertRefused("started with different configurations");
     }
 
     @Test
@@ -200,7 +203,7 @@ class DeclareNewTest {
         replaceDisksAndBegin();
         List<Bytes> delayed = intercept(1, PeerMessage.DeclaredNew.class);
         assertThatThrownBy(() -> declare(1, plan(1)))
-                .hasMessageContaining("founders [2, 3] have not confirmed");
+                .hasMessageContaining("initial members [2, 3] did not confirm");
         replaceDisks();
         start(ALL, 2, 3);
 

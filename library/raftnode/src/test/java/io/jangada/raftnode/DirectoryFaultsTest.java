@@ -167,7 +167,7 @@ class DirectoryFaultsTest {
             group.assertAllHave("a", "b");
             assertThat(group.peers)
                     .allSatisfy(peer -> assertThat(peer.problems(GroupProblem.SAVE_FAILED))
-                            .contains("put the save back"));
+                            .contains("put the saved state back"));
 
             for (Peer peer : group.peers.subList(0, 2)) {
                 peer.stop();
@@ -209,7 +209,7 @@ class DirectoryFaultsTest {
             exchangeSaves(only);
 
             assertThatThrownBy(only::restart)
-                    .hasMessageContainingAll("no save in", "0001.saves", "put back")
+                    .hasMessageContainingAll("no saved state in", "0001.saves", "put back")
                     .hasMessageNotContaining("[]");
             assertThat(only.state.lines()).containsExactly("a", "b");
         }
@@ -252,7 +252,8 @@ class DirectoryFaultsTest {
 
             Files.delete(Path.of(only.saves().getFirst() + ".manifest"));
             group.pass(11);
-            assertThat(only.problems(GroupProblem.SAVE_FAILED)).contains("it lacks", ".manifest");
+            assertThat(only.problems(GroupProblem.SAVE_FAILED)).contains("it is missing the file",
+                    ".manifest");
         }
     }
 

@@ -102,7 +102,7 @@ class DirectorySpaceTest {
             assertThatThrownBy(only::restart)
                     .hasMessageContaining("fixed.table no longer has 5 bytes");
             Files.writeString(save.resolve("fixed.table"), "wrong");
-            assertThatThrownBy(only::restart).hasMessageContaining("fixed.table is damaged");
+            assertThatThrownBy(only::restart).hasMessageContaining("fixed.table is corrupt");
         }
     }
 

@@ -170,7 +170,7 @@ class DirectoryStateTest {
             group.result(
                     only.host().start(only.config(2).build(), machine).propose(Bytes.utf8("b")));
             assertThatThrownBy(() -> only.host().start(only.config(3).build(), machine))
-                    .hasMessageContaining("one for each group");
+                    .hasMessageContaining("a separate instance for each group");
             assertThat(state.lines()).containsExactly("a", "b");
         }
     }

@@ -233,10 +233,11 @@ class ExportTest {
         RaftHost host = open(new LoopbackHub(), 1, old.disk(leader));
         assertThatThrownBy(() -> host.startFrom(FILE, config(GroupStart.NEW, 1, 2), new Journal()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("with one member, not 2");
+                .hasMessageContaining("with one member, but GroupConfig.members has 2");
         host.startFrom(FILE, config(GroupStart.NEW, 1), new Journal());
         assertThatThrownBy(() -> host.startFrom(FILE, config(GroupStart.NEW, 1), new Journal()))
-                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("has begun");
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("already exists");
     }
 
     @Test
@@ -340,7 +341,7 @@ class ExportTest {
             again.startFrom(FILE, config(GroupStart.NEW, 1), journal);
             assertThat(isCrashed).as("a group that had begun begins again").isTrue();
         } catch (IllegalArgumentException begun) {
-            assertThat(begun).hasMessageContaining("has begun");
+            assertThat(begun).hasMessageContaining("already exists");
             again.start(config(GroupStart.NEW, 1), journal);
         }
         assertThat(journal.lines()).as("crash at %s", operation).isEqualTo(acknowledged);

@@ -97,7 +97,8 @@ class FirstStateTest {
             Peer only = group.leader();
 
             assertThat(only.host().create(only.config(1).build(), 0, data(only, "a"))).isFalse();
-            assertThat(log.beginningWith("the first state is not used")).hasSize(1);
+            assertThat(log.beginningWith("the initial state passed to RaftHost.create is ignored"))
+                    .hasSize(1);
         }
     }
 
@@ -105,13 +106,13 @@ class FirstStateTest {
     void directoryThatIsMissingOrChangesIsRefused() {
         assertThatThrownBy(() -> DirectoryStateMachine.firstState(home.resolve("typo"))
                 .writeTo(OutputStream.nullOutputStream()))
-                .hasMessageContaining("typo: the first state is not a directory");
+                .hasMessageContaining("typo: the initial state is not a directory");
         assertThatThrownBy(() -> DirectoryStateMachine.firstState(home).writeTo(new OutputStream() {
             @Override
             public void write(int ignored) throws IOException {
                 Files.writeString(home.resolve("new"), "data");
             }
-        })).hasMessageContaining("has changed while the host read it");
+        })).hasMessageContaining("changed while the host was reading it");
     }
 
     private DirectoryGroup found(String... lines) throws IOException {

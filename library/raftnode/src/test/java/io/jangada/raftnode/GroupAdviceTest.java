@@ -113,7 +113,7 @@ class GroupAdviceTest {
         hosts.write(1, 1, "old");
         hosts.stop(1, 1);
         assertThatThrownBy(() -> hosts.host(1).create(config(1, NEW, 1), 1))
-                .hasMessageContaining("export that generation and destroy it");
+                .hasMessageContaining("export the old group and destroy it");
 
         hosts.startStored(1);
         assertThat(hosts.exportedLines(1, 1)).containsExactly("old");

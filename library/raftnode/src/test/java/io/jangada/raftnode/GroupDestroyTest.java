@@ -140,7 +140,7 @@ class GroupDestroyTest {
         hosts.destroy(1, 1);
 
         assertThatIllegalArgumentException().isThrownBy(() -> hosts.begin(1, 1))
-                .withMessage("generation is 20001, not from 0 to 20000");
+                .withMessage("generation is 20001, must be between 0 and 20000");
     }
 
     @Test

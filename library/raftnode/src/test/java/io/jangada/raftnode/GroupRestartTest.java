@@ -26,7 +26,7 @@ class GroupRestartTest {
         hosts.begin(2, 1);
         hosts.write(1, 1, "one");
         assertThatIllegalArgumentException().isThrownBy(() -> hosts.begin(1, 1))
-                .withMessage("group 1 was started here before, and runs: stop it first");
+                .withMessage("group 1 is already running on this host: stop it first");
         hosts.stop(1, 1);
         hosts.write(1, 2, "other");
         assertThat(hosts.host(1).groups()).extracting(HostedGroup::isRunning).containsExactly(false,

@@ -76,7 +76,8 @@ class GroupSplitTest {
 
             assertThat(hosts.node(3, 2).status().leader()).isZero();
             assertThat(lines.beginningWith("peer"))
-                    .anyMatch(line -> line.contains("this member has generation 0 (begun empty)"));
+                    .anyMatch(
+                            line -> line.contains("this member has generation 0 (created empty)"));
         }
     }
 

@@ -80,7 +80,7 @@ class JoinWithoutPeersTest {
         hosts.stop(4, 2);
         try (LogLines log = new LogLines()) {
             hosts.start(4, config(2, NEW, 3, 4));
-            assertThat(log.beginningWith("the member is joining")).singleElement().asString()
+            assertThat(log.beginningWith("GroupStart.NEW is ignored")).singleElement().asString()
                     .contains("stop it, destroy it here, and start it with GroupStart.NEW");
         }
 
@@ -117,7 +117,7 @@ class JoinWithoutPeersTest {
         Journal restored = new Journal();
 
         assertThatThrownBy(() -> host.startFrom(export, config(1, NEW, 1), restored))
-                .hasMessageContaining("stop and destroy it first");
+                .hasMessageContaining("stop and destroy that group first");
         host.destroy(1);
         host.startFrom(export, config(1, NEW, 1), restored);
 

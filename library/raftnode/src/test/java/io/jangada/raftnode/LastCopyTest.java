@@ -136,7 +136,7 @@ class LastCopyTest {
 
         assertThat(hosts.host(1).create(config(1, NEW, 1, 2, 3), 0)).isFalse();
         assertThatThrownBy(() -> hosts.host(1).create(config(1, NEW, 1, 2, 3), 1))
-                .hasMessageContaining("use another group number");
+                .hasMessageContaining("use a different group number");
         assertThat(hosts.host(1).create(config(2, NEW, 1, 2, 3), 1)).isTrue();
 
         assertThat(disk.list(SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);

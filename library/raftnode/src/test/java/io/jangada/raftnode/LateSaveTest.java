@@ -191,7 +191,7 @@ class LateSaveTest {
             only.restart();
             only.state.afterSave = ignored -> {};
             assertThatThrownBy(only::save).as("a save without the loaded file")
-                    .hasMessageContaining("has written nothing");
+                    .hasMessageContaining("wrote nothing");
             group.write("a");
             group.assertAllHave("a");
         }
@@ -247,7 +247,7 @@ class LateSaveTest {
                     FileTime.fromMillis(0));
             group.result(saved);
 
-            assertThat(log.beginningWith("a file has a new timestamp")).hasSize(1);
+            assertThat(log.beginningWith("a file's timestamp changed")).hasSize(1);
             only.restart();
             group.assertAllHave("a");
         }
@@ -269,7 +269,7 @@ class LateSaveTest {
             String whileWriting = only.problems(GroupProblem.SAVE_FAILED);
             writing.completeExceptionally(new IOException("no zip"));
 
-            assertThat(whileWriting).contains("not done after 10 minutes");
+            assertThat(whileWriting).contains("not completed after 10 minutes");
             assertThatThrownBy(() -> group.result(saved)).hasMessageContaining("no zip");
             assertThat(only.node().status().firstIndex()).isEqualTo(2);
         }

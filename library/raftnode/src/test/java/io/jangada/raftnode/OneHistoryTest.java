@@ -179,7 +179,8 @@ class OneHistoryTest {
         hosts.write(2, GROUP, "old");
         heal();
         assertFenced("Export the group here", 2, 3);
-        assertThatThrownBy(() -> plan(2)).hasMessageContaining("the members [1] run the new one");
+        assertThatThrownBy(() -> plan(2))
+                .hasMessageContaining("members [1] are running the recovered group");
 
         List<String> exported = exportedLines(2);
         hosts.destroy(GROUP, 2);
@@ -244,7 +245,7 @@ class OneHistoryTest {
         heal();
         crash(4);
         restart(chosen, 4);
-        assertFenced("rival recoveries", 1, 3, 4, 5);
+        assertFenced("conflicting recoveries", 1, 3, 4, 5);
 
         assertThat(exportedLines(other)).containsExactly("first", "other");
         assertThatThrownBy(() -> plan(chosen)).hasMessageContaining("recover it on member 4");
@@ -272,7 +273,7 @@ class OneHistoryTest {
         assertThat(recover(2).generation()).isEqualTo(generation);
         hosts.write(2, GROUP, "chosen");
         restart(1);
-        assertFenced("rival recoveries", 1, 2);
+        assertFenced("conflicting recoveries", 1, 2);
 
         RecoveryPlan plan = recover(2);
 
@@ -295,7 +296,7 @@ class OneHistoryTest {
 
         restart(1);
 
-        assertFenced("rival recoveries", 1, 3);
+        assertFenced("conflicting recoveries", 1, 3);
     }
 
     @Test

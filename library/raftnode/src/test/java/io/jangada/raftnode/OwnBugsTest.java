@@ -190,7 +190,7 @@ class OwnBugsTest {
             many.add(new EntryId(1, index));
         }
         assertThatThrownBy(() -> config(many)).isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("skippedEntries is 17 in number, above 16");
+                .hasMessage("the size of skippedEntries is 17, must be at most 16");
     }
 
     @Test
@@ -224,7 +224,7 @@ class OwnBugsTest {
         for (int i = 0; i < 30; i++) {
             propose("a");
         }
-        assertThat(told).containsExactly("the state machine's save() has failed");
+        assertThat(told).containsExactly("the state machine's save() failed");
         assertThat(counted(leader).failures).isEqualTo(1);
     }
 

@@ -51,7 +51,7 @@ class PreparedHostTest {
             host.open();
 
             assertThat(node.status().stopped()).isFalse();
-            assertThat(log.beginningWith("the member starts early")).hasSize(1);
+            assertThat(log.beginningWith("the member is starting before")).hasSize(1);
         }
     }
 
@@ -80,7 +80,7 @@ class PreparedHostTest {
             }
         });
 
-        assertThatThrownBy(host::open).hasMessageContaining("group 1 was started here before");
+        assertThatThrownBy(host::open).hasMessageContaining("group 1 is already running");
 
         assertThat(stopped.join()).isTrue();
         assertThatThrownBy(again::status).hasMessage("the host of member 1 is closed");

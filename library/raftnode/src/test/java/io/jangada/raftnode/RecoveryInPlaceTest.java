@@ -168,7 +168,7 @@ class RecoveryInPlaceTest {
                 .withMessageContaining("stop it first");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> program.hosts.host(2).recover(outdated))
-                .withMessageContaining("another host's");
+                .withMessageContaining("made on a different host");
         program.cluster.hub.heal();
         program.hosts.pause();
         program.hosts.stop(1, 1);

@@ -86,7 +86,7 @@ class RepeatedCreationTest {
         for (int attempt = 0; attempt < 2; attempt++) {
             hosts.destroy(1, 3);
             hosts.start(3, ALL);
-            assertWaits(3, "member 3 has begun generation 1 (begun empty) of group 1");
+            assertWaits(3, "member 3 has begun generation 1 (created empty) of group 1");
         }
 
         assertThirdJoins();
@@ -127,7 +127,7 @@ class RepeatedCreationTest {
         assertThat(hosts.host(3).create(ALL, 0, new Journal().snapshot())).isFalse();
         beginAndWrite();
 
-        assertWaits(3, "runs generation 0 (begun with a state)");
+        assertWaits(3, "runs generation 0 (created with an initial state)");
         assertThirdJoins();
     }
 

@@ -261,7 +261,8 @@ class WrongDirectoryTest {
 
         for (long id : List.of(1L, 2L, 3L)) {
             assertThatThrownBy(() -> cluster.result(hosts.node(id, 1).planRecovery()))
-                    .hasMessageContainingAll("two histories", "the log of member 2 ends at");
+                    .hasMessageContainingAll("two diverged histories",
+                            "the log of member 2 ends at");
         }
 
         hosts.stop(1, 1);
@@ -292,7 +293,7 @@ class WrongDirectoryTest {
 
         for (long id : List.of(1L, 3L)) {
             assertThatThrownBy(() -> cluster.result(hosts.node(id, 1).planRecovery()))
-                    .hasMessageContaining("two histories");
+                    .hasMessageContaining("two diverged histories");
         }
 
         hosts.stop(3, 1);
@@ -322,7 +323,7 @@ class WrongDirectoryTest {
         hosts.pause();
 
         assertThatThrownBy(() -> cluster.result(hosts.node(3, 1).planRecovery()))
-                .hasMessageContaining("two histories");
+                .hasMessageContaining("two diverged histories");
     }
 
     @Test

@@ -258,7 +258,8 @@ public final class EntryApplier<R> implements AppliedIndex {
                 position++;
                 continue;
             }
-            Invariant.check(entry.index() == reached + 1, "entries to apply are not consecutive",
+            Invariant.check(entry.index() == reached + 1,
+                    "the entries to apply are not consecutive (next index, previous index)",
                     entry.index(), reached);
             if (reached == batchEndIndex) {
                 flush();
@@ -284,9 +285,11 @@ public final class EntryApplier<R> implements AppliedIndex {
         Entry entry = logged;
         if (!logged.data().isEmpty() && skipped.skips(logged.id())) {
             inbox.post(new GroupEvent.Skipped(logged.index()));
-            LOGGER.log(Level.WARNING, "entry skipped, as configured group=" + group.id()
-                    + " member=" + Long.toHexString(group.memberId()) + " index=" + logged.index()
-                    + " term=" + logged.term());
+            LOGGER.log(Level.WARNING,
+                    "entry skipped, because GroupConfig.skippedEntries lists it group=" + group.id()
+                            + " member=" + Long.toHexString(group.memberId()) + " index="
+                            + logged.index()
+                            + " term=" + logged.term());
             entry = skipped.standIn(logged);
         }
         if (entry.data().isEmpty()) {
@@ -362,7 +365,7 @@ public final class EntryApplier<R> implements AppliedIndex {
         List<R> results = apply(batch);
         int count = results.size();
         Invariant.check(count > 0 && count <= batch.size(), "the state machine must return one "
-                + "result for each applied command",
+                + "result for each applied command (results, commands)",
                 count, batch.size());
         for (int i = begin; i < begin + count; i++) {
             agreement.applied(commands.get(i));
@@ -415,7 +418,8 @@ public final class EntryApplier<R> implements AppliedIndex {
         try {
             file.restoreInto(machine);
         } catch (IOException e) {
-            throw new UncheckedIOException("the snapshot " + file + " cannot be restored", e);
+            throw new UncheckedIOException(
+                    "failed to restore the state machine from snapshot " + file, e);
         }
     }
 

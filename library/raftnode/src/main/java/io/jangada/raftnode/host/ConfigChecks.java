@@ -28,18 +28,22 @@ final class ConfigChecks {
         String member = Long.toHexString(memberId);
         if (config.members().stream().noneMatch(one -> one.id() == memberId)) {
             throw new IllegalArgumentException(
-                    "member " + member + " is not among the members of group " + config.group());
+                    "member " + member + " is not among the members of group " + config.group()
+                            + ": add it to GroupConfig.members");
         }
         if (config.members().size() > 1 && network instanceof TcpNetwork tcp
                 && tcp.boundAddresses().isEmpty()) {
-            throw new IllegalArgumentException("group " + config.group() + " has other members,"
-                    + " and member " + member + " does not listen for them");
+            throw new IllegalArgumentException(
+                    "group " + config.group() + " has other members, but member " + member
+                            + " does not listen for peer connections: set RaftHostBuilder.listen");
         }
         int bytesMax = config.limits().proposalBytesMax();
         if (bytesMax > recordBytesMax - Envelope.HEADER_BYTES) {
             throw new IllegalArgumentException("proposalBytesMax is " + bytesMax
-                    + ", which does not fit into a record of the log: recordBytesMax is "
-                    + recordBytesMax + ", " + Envelope.HEADER_BYTES + " of them for the envelope");
+                    + ", must be at most " + (recordBytesMax - Envelope.HEADER_BYTES)
+                    + ": a proposal and its " + Envelope.HEADER_BYTES
+                    + "-byte header must fit into one WAL record, and recordBytesMax is "
+                    + recordBytesMax);
         }
     }
 
@@ -52,11 +56,12 @@ final class ConfigChecks {
                 .anyMatch(own -> own.port() == address.port()));
         if (!configured.isEmpty() && !bound.isEmpty() && !isReached) {
             LOGGER.log(
-                    levels.of(Level.WARNING, "the member listens at another port", config.group()),
+                    levels.of(Level.WARNING, "the member does not listen on its configured port",
+                            config.group()),
                     "member " + Long.toHexString(member)
-                            + " listens at " + bound + ", but the other members look for it at "
+                            + " listens at " + bound + ", but the other members connect to it at "
                             + configured
-                            + ": unless that leads here, correct RaftHostBuilder.listen or the"
+                            + ": unless that address is forwarded to this member, correct RaftHostBuilder.listen or the"
                             + " member's address in GroupConfig.members");
         }
     }

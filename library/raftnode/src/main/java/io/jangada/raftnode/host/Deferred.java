@@ -56,6 +56,6 @@ public final class Deferred<T> {
         }
         open.run();
         return peek().orElseThrow(() -> new IllegalStateException("the group has not started yet:"
-                + " a state machine cannot call its node while it loads its first snapshot"));
+                + " a state machine cannot call its RaftNode while it loads its first snapshot"));
     }
 }

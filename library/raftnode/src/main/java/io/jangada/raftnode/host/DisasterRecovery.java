@@ -66,12 +66,14 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
         data.writeNow(stored.group(), false, stored.mark(),
                 new HardState(plan.first().term(), data.memberId(), stored.lastIndex()));
         host.lossScope.declareNew(stored.group()); // No earlier run can have promised anything in this generation.
-        LOGGER.log(Level.WARNING, "this member recovers a group alone: " + plan);
+        LOGGER.log(Level.WARNING,
+                "recovering from quorum loss, with this member as the only voter: " + plan);
     }
 
     static IllegalArgumentException outdated(long group) {
         return new IllegalArgumentException("group " + group
-                + " has changed on this host since the plan was made, or the plan is another host's: start the group, and plan again if it still has no majority");
+                + " has changed on this host since the recovery plan was made, or the plan was made on a different"
+                + " host: start the group, and plan again if it still has no majority");
     }
 
     /** On a survivor, turns the state after the old log into the first snapshot of the new generation. A start repeats this after a crash. */
@@ -126,9 +128,11 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
         StateMachine<?> guarded = GuardedMachine.of(machine, host.settings.sessions(machine));
         UnaryOperator<Entry> standIn = host.settings.standIn(machine);
         if (config.members().size() > 1) {
-            throw new IllegalArgumentException("a group begins from an export with one member, not "
-                    + config.members().size()
-                    + ": start the others with GroupStart.JOIN, and add them");
+            throw new IllegalArgumentException(
+                    "a group that is restored from an export must start with one"
+                            + " member, but GroupConfig.members has "
+                            + config.members().size()
+                            + ": start the others with GroupStart.JOIN, and add them");
         }
         SnapshotMark first = new ExportFile(host.snapshots.disk(), export)
                 .read((head, state) -> firstSnapshot(head, state, config, guarded, standIn));
@@ -142,7 +146,8 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
             throws IOException {
         if (head.clusterId() == host.settings.identity().clusterId()) {
             throw new IllegalArgumentException("the export and this host both have cluster ID "
-                    + Long.toHexString(head.clusterId()) + ": give the host a new one, which keeps"
+                    + Long.toHexString(head.clusterId())
+                    + ": give the host a new cluster ID, which keeps"
                     + " the old members out of the new group");
         }
         LogTail tail = head.tail().skipping(config, standIn);
@@ -179,8 +184,8 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
             data.writeSnapshot(config.group(), first, state);
         }
         EXPORT_LOGGER.log(
-                host.bursts.of(Level.INFO, "group begins from an export", config.group()),
-                "group begins from an export group=" + config.group()
+                host.bursts.of(Level.INFO, "restoring group from an export", config.group()),
+                "restoring group from an export group=" + config.group()
                         + " oldCluster=" + Long.toHexString(head.clusterId()) + " oldGroup="
                         + head.group() + " oldLast=" + tail.last() + " index=" + first.index());
         return first;

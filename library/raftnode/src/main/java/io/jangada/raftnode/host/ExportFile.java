@@ -130,7 +130,8 @@ record ExportFile(Disk disk, Path path) {
             int version = in.readInt();
             if (version != VERSION) {
                 throw new IOException(path + " has format version " + version
-                        + ", but this program reads version " + VERSION);
+                        + ", but this program reads version " + VERSION
+                        + ": use the release that wrote the export");
             }
             return reader.read(readHead(in), in);
         }
@@ -139,13 +140,17 @@ record ExportFile(Disk disk, Path path) {
     private void check(DiskFile file) throws IOException {
         long end = file.bytes() - Integer.BYTES;
         if (end < Long.BYTES + Integer.BYTES || input(file, 0, Long.BYTES).readLong() != MAGIC) {
-            throw new IOException(path + " is not the export of a group");
+            throw new IOException(
+                    path + " is not a group export: use a file that RaftNode.export or jangada"
+                            + " groups export wrote");
         }
         CRC32C crc = new CRC32C();
         new CheckedInputStream(input(file, 0, end), crc)
                 .transferTo(OutputStream.nullOutputStream());
         if (input(file, end, file.bytes()).readInt() != (int) crc.getValue()) {
-            throw new IOException(path + " is damaged or cut off: its checksum does not match");
+            throw new IOException(
+                    path + " is corrupt or truncated: its checksum does not match. Use an intact"
+                            + " copy of the export");
         }
     }
 
@@ -194,7 +199,8 @@ record ExportFile(Disk disk, Path path) {
         @Override
         public void write(byte[] source, int from, int count) throws IOException {
             if (stopped.getAsBoolean()) {
-                throw new InterruptedIOException("the group has stopped");
+                throw new InterruptedIOException(
+                        "the export was cancelled, because the group has stopped");
             }
             file.write(ByteBuffer.wrap(source, from, count), position);
             position += count;

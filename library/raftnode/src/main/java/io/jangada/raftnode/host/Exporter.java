@@ -98,7 +98,8 @@ record Exporter(RunningNode<?> node, Path file) {
             try {
                 entries.add(empty(new EntryId(node.storage.term(applied), applied)));
             } catch (CompactedException | UnavailableException impossible) {
-                throw new InvariantViolation("the log has no term at index " + applied);
+                throw new InvariantViolation(
+                        "the Raft log is missing the entry at index " + applied);
             }
         }
         entries.addAll(LogTail.entriesAfter(node.storage, applied));
@@ -112,7 +113,8 @@ record Exporter(RunningNode<?> node, Path file) {
     private LogTail writeRunning(StateSnapshot state, List<Entry> entries) {
         try (state) {
             if (state.at().index() == 0) {
-                throw refusal("the member has no state yet");
+                throw refusal(
+                        "the member has no state yet; export on a member that has the group's data");
             }
             return write(LogTail.after(state.at(), entries), state, node.group::isStopped);
         } catch (IOException failed) {
@@ -138,7 +140,8 @@ record Exporter(RunningNode<?> node, Path file) {
             }
         }
         if (machine.isPersistent() || !Generations.isEmptyStart(mark.id())) {
-            throw refusal("it has no state");
+            throw refusal(
+                    "the member has no stored state; export on a member that has the group's data");
         }
         return writeStored(stored, new AppliedState(mark.id(), mark.confState()), ignored -> {});
     }

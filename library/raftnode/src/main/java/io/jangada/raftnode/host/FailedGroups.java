@@ -17,7 +17,8 @@ record FailedGroups(OpenHost host, GroupData data, LifeCycle lifeCycle) {
                 result.complete(lifeCycle.locked(group, () -> {
                     if (host.groups.get(group) != node) {
                         throw new IllegalStateException("group " + group
-                                + " has stopped, and was started again or given up");
+                                + " was restarted, destroyed or otherwise changed after this RaftNode stopped: if"
+                                + " the group is running again, use its new RaftNode");
                     }
                     data.release(group);
                     return change.make();

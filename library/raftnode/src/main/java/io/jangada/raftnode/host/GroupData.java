@@ -189,7 +189,8 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
         walLoop.executeAndWait(writing);
         if (!writing.isDone()) {
             checkOpen();
-            throw new InterruptedIOException("interrupted while group " + group + " was written");
+            throw new InterruptedIOException(
+                    "interrupted while waiting for a WAL write of group " + group);
         }
         if (writing.state() == Future.State.FAILED) {
             switch (writing.exceptionNow()) {

@@ -12,7 +12,8 @@ final class GroupLocks {
     synchronized void lock(long group) throws InterruptedIOException {
         if (Thread.currentThread().equals(holders.get(group))) {
             throw new IllegalArgumentException(
-                    "this thread is already starting or creating group " + group);
+                    "this thread is already starting or creating group " + group
+                            + ": such calls must not be nested");
         }
         try {
             while (holders.putIfAbsent(group, Thread.currentThread()) != null) {
@@ -20,7 +21,8 @@ final class GroupLocks {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while another call used group " + group);
+            throw new InterruptedIOException(
+                    "interrupted while waiting for another RaftHost call on group " + group);
         }
     }
 

@@ -101,8 +101,10 @@ public final class HostOpening {
 
     private void openEarly() {
         try {
-            open(() -> LOGGER.log(Level.WARNING, "the member starts early, because {0} uses it;"
-                    + " make that call after the application has started", caller()));
+            open(() -> LOGGER.log(Level.WARNING,
+                    "the member is starting before the application is ready, because {0} called it;"
+                            + " make that call after the application has started",
+                    caller()));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed.getMessage(), failed);
         }

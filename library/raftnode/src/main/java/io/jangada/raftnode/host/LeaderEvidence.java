@@ -17,17 +17,18 @@ record LeaderEvidence(OpenHost host, long group, int generation) {
         try {
             return inOwnData(host.writer.stored(group)).or(this::inRecords);
         } catch (IOException unreadable) {
-            return Optional.of("cannot read its files: " + unreadable);
+            return Optional.of("cannot read the group's files: " + unreadable);
         }
     }
 
     private Optional<String> inOwnData(StoredGroup stored) throws IOException {
         long term = stored.hardState().term();
         if (Generations.isPastStart(new EntryId(stored.mark().id().term(), stored.lastIndex()))) {
-            return Optional.of("has its log up to index " + stored.lastIndex());
+            return Optional.of("has log entries of the group up to index " + stored.lastIndex());
         }
         if (Generations.of(term) > generation) {
-            return Optional.of("has the later generation " + Generations.of(term));
+            return Optional.of(
+                    "has a later group with the same number, generation " + Generations.of(term));
         }
         if (Generations.of(term) == generation && Generations.hasCampaigned(term)
                 && !mayCampaignAlone(stored)) {
@@ -35,7 +36,7 @@ record LeaderEvidence(OpenHost host, long group, int generation) {
         }
         Remains remains = new Remains(host.snapshots);
         return remains.isDropped(stored) || remains.showRunOf(stored, 0)
-                ? Optional.of("has snapshots or other files of it")
+                ? Optional.of("has snapshots or other files of the group")
                 : Optional.empty();
     }
 
@@ -47,14 +48,14 @@ record LeaderEvidence(OpenHost host, long group, int generation) {
 
     private Optional<String> inRecords() {
         if (host.generations.of(group).reaches(Generations.emptyStart(generation).term())) {
-            return Optional.of("knows of its recovery from a lost majority");
+            return Optional.of("has a record that the group was recovered from quorum loss");
         }
         if (host.formerGroups.all().stream()
                 .anyMatch(last -> last.group() == group && showsLeader(last.at()))) {
-            return Optional.of("remembers that it has moved to other hosts");
+            return Optional.of("has a record that the group moved to other hosts");
         }
         return host.ledger.positions(group).stream().anyMatch(this::showsLeader)
-                ? Optional.of("remembers that a peer had entries of it")
+                ? Optional.of("has a record that a peer stored log entries of the group")
                 : Optional.empty();
     }
 

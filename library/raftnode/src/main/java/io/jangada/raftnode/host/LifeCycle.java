@@ -87,7 +87,9 @@ public final class LifeCycle {
                 data.maybeFinishDestroying(group.group());
             } catch (IOException failed) { // The other groups can run nevertheless.
                 LOGGER.log(Level.WARNING,
-                        "files of a destroyed group not deleted group=" + group.group(), failed);
+                        "failed to delete the files of a destroyed group, will retry when the host next opens group="
+                                + group.group(),
+                        failed);
             }
         }
     }
@@ -133,7 +135,8 @@ public final class LifeCycle {
         long group = config.group();
         if (state != null && config.start() != GroupStart.NEW) {
             throw new IllegalArgumentException("group " + group
-                    + " gets a first state, which needs GroupStart.NEW, not " + config.start());
+                    + " is created with an initial state, which requires GroupStart.NEW, not "
+                    + config.start());
         }
         EntryId first = state == null
                 ? Generations.emptyStart(generation)
@@ -186,9 +189,11 @@ public final class LifeCycle {
 
     private void maybeWarnOfUnusedState(StoredGroup stored, EntryId first) {
         if (Generations.range(stored.hardState().term()) < Generations.range(first.term())) {
-            LOGGER.log(host.bursts.of(Level.WARNING, "the first state is not used", stored.group()),
-                    "the first state is not used, because the group has started here without one: use another group number, or"
-                            + " another directory for the host group=" + stored.group());
+            LOGGER.log(
+                    host.bursts.of(Level.WARNING, "the initial state is ignored", stored.group()),
+                    "the initial state passed to RaftHost.create is ignored, because the group has already started"
+                            + " on this host without one: use a different group number, or a different directory"
+                            + " for the host group=" + stored.group());
         }
     }
 
@@ -214,9 +219,10 @@ public final class LifeCycle {
     private void makeRoom(StoredGroup stored) throws IOException {
         if (stored.lastIndex() > 0) {
             throw new IllegalArgumentException(
-                    "this host has generation " + Generations.of(stored.hardState().term())
+                    "cannot reuse the group number, because this host still has the data of generation "
+                            + Generations.of(stored.hardState().term())
                             + " of group " + stored.group()
-                            + ": use another group number, or export that generation and destroy it first");
+                            + ": use a different group number, or export the old group and destroy it first");
         }
         if (!stored.hardState().isEmpty()) {
             data.destroy(stored.group());
@@ -245,13 +251,15 @@ public final class LifeCycle {
                 settle(group);
             }
             if (GroupData.isJoining(data.stored(group))) {
-                throw new IllegalArgumentException("this host is joining group " + group
-                        + ": stop and destroy it first, or give the export another group number");
+                throw new IllegalArgumentException(
+                        "cannot restore the export, because this host is joining group " + group
+                                + ": stop and destroy that group first, or restore the export under a different group number");
             }
             if (groups.runs(group) || hasReached(data.stored(group), 0)) {
                 throw new IllegalArgumentException(
-                        "group " + group + " has begun on this host: call"
-                                + " start to continue it, or give the export another group number");
+                        "group " + group
+                                + " already exists on this host: call RaftHost.start to continue it, or"
+                                + " restore the export under a different group number");
             }
             EntryId first = recovery(group).beginFrom(export, config, machine);
             RunningNode<R> node = launch(config, machine);
@@ -350,7 +358,7 @@ public final class LifeCycle {
     private void settle(long group) throws IOException {
         if (groups.runs(group)) {
             throw new IllegalArgumentException(
-                    "group " + group + " was started here before, and runs: stop it first");
+                    "group " + group + " is already running on this host: stop it first");
         }
         RunningNode<?> stopped = groups.get(group);
         if (stopped != null) {
@@ -373,11 +381,12 @@ public final class LifeCycle {
             stop(group).get(REST_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while group " + group + " stopped");
+            throw new InterruptedIOException(
+                    "interrupted while waiting for group " + group + " to stop");
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("group " + group
                     + " has stopped, but its state machine or a snapshot is still busy after "
-                    + REST_SECONDS + " s: wait for RaftHost.stop, and repeat the call", e);
+                    + REST_SECONDS + " s: wait for RaftHost.stop to complete, and retry", e);
         }
     }
 }

@@ -99,8 +99,8 @@ record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
             return found(config, stored);
         }
         if (asksToFound && GroupData.isJoining(stored)) {
-            LOGGER.log(host.bursts.of(Level.WARNING, "the member goes on joining", group),
-                    "the member is joining the group, so GroupStart.NEW begins none: it waits until a leader"
+            LOGGER.log(host.bursts.of(Level.WARNING, "GroupStart.NEW is ignored", group),
+                    "GroupStart.NEW is ignored, because the member is already joining the group: it waits until a leader"
                             + " adds it. Only if the group has never run: stop it, destroy it here, and start it"
                             + " with GroupStart.NEW group=" + group);
         }
@@ -141,9 +141,9 @@ record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
             host.memberFile.flush();
             throw new IOException("member " + Long.toHexString(host.settings.memberId())
                     + " has run before, but its log is gone, and group " + group
-                    + " has no other member to repair it. If it runs on other hosts, start it with"
+                    + " has no other member to repair it. If the group runs on other hosts, start it with"
                     + " GroupStart.JOIN. Otherwise keep the directories, and restore"
-                    + " the group from a backup into new ones"
+                    + " the group from a backup into new directories"
                     + (wasGivenUp ? "" : ". " + LossScope.adviceIfNew(group)));
         }
     }

@@ -46,7 +46,7 @@ public record NewGroups(OpenHost host) {
             Declaration plan = judge(group, generation, answers);
             if (!plan.id().equals(confirmed)) {
                 throw refusal(group, "the plan " + confirmed
-                        + " is outdated, mistyped or for another group: plan again");
+                        + " is outdated, mistyped or for a different group: run the command without --confirm to get a new plan");
             }
             return tellFounders(group, answers).thenApply(ignored -> plan);
         });
@@ -64,16 +64,17 @@ public record NewGroups(OpenHost host) {
     private static Declaration judge(long group, int generation, Map<Long, GroupHistory> answers) {
         answers.forEach((id, history) -> {
             if (!history.evidence().isEmpty()) {
-                throw refusal(group, "it may have had a leader, since host "
+                throw refusal(group, "it may have had a leader, because host "
                         + Long.toHexString(id) + " " + history.evidence());
             }
         });
         List<Long> silent = answers.values().stream().flatMap(one -> one.known().stream())
                 .filter(id -> !answers.containsKey(id)).distinct().sorted().toList();
         if (!silent.isEmpty()) {
-            throw refusal(group, "the hosts " + hex(silent) + " may have its data, and are silent."
-                    + " Start them, upgrade them if they run release 0.5.0 or older,"
-                    + " or remove them from all groups");
+            throw refusal(group,
+                    "hosts " + hex(silent) + " did not respond, and may have the group's data."
+                            + " Start them, upgrade them if they run release 0.5.0 or older,"
+                            + " or remove them from all groups");
         }
         return new Declaration(planId(group, generation, answers), generation,
                 founders(group, answers), ids(answers, GroupHistory::waits),
@@ -88,14 +89,16 @@ public record NewGroups(OpenHost host) {
             throw refusal(group, begun.entrySet().stream()
                     .map(one -> "host " + Long.toHexString(one.getKey()) + " has "
                             + describeStart(one.getValue()))
-                    .collect(Collectors.joining("; ", "its founders disagree: ", "")));
+                    .collect(Collectors.joining("; ",
+                            "its initial members were started with different configurations: ",
+                            "")));
         }
         return begun.values().stream().map(GroupHistory::founders).findFirst().orElse(List.of());
     }
 
     private static String describeStart(GroupHistory history) {
         return Generations.describe(Generations.range(history.first().term()))
-                + " with the founders " + hex(history.founders());
+                + " with initial members " + hex(history.founders());
     }
 
     private static String planId(long group, int generation, Map<Long, GroupHistory> answers) {
@@ -118,8 +121,8 @@ public record NewGroups(OpenHost host) {
                 .thenRun(() -> {
                     List<Long> missed = ids(told, answer -> !answer.join().equals(ACCEPTED));
                     if (!missed.isEmpty()) {
-                        throw new IllegalStateException("the founders " + hex(missed)
-                                + " have not confirmed the declaration: plan again if group "
+                        throw new IllegalStateException("initial members " + hex(missed)
+                                + " did not confirm that the group is declared new: run declare-new again if group "
                                 + group + " elects no leader");
                     }
                 });

@@ -266,7 +266,7 @@ public final class OpenHost {
     public int lowestVersion(long group) {
         RunningNode<?> node = groups.get(group);
         if (node == null) {
-            throw new IllegalArgumentException("group " + group + " is not started");
+            throw new IllegalArgumentException("group " + group + " is not started on this host");
         }
         return node.proposals.lowestVersion();
     }
@@ -338,7 +338,10 @@ public final class OpenHost {
         if (isClosingFiles) { // A late task finds its file closed.
             return;
         }
-        LOGGER.log(Level.ERROR, "a loop failed, the member stops", cause);
+        LOGGER.log(Level.ERROR,
+                "a loop failed, the member stops: an internal thread threw an unexpected"
+                        + " exception. The data is intact; restart the member, and report the stack trace",
+                cause);
         groups.postToAll(new GroupEvent.Stop(cause));
     }
 
@@ -386,7 +389,8 @@ public final class OpenHost {
         try {
             held.close();
         } catch (IOException | RuntimeException e) {
-            LOGGER.log(Level.WARNING, what + " not closed", e);
+            LOGGER.log(Level.WARNING, "failed to close the " + what + ", continuing the shutdown",
+                    e);
         }
     }
 
@@ -414,7 +418,10 @@ public final class OpenHost {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOGGER.log(Level.WARNING, "not closed in order", e);
+            LOGGER.log(Level.WARNING,
+                    "not closed in order: the host's shutdown failed or timed out, so a state"
+                            + " machine call or a snapshot may still be running",
+                    e);
         }
     }
 }

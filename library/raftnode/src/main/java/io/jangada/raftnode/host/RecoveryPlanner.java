@@ -77,11 +77,11 @@ public final class RecoveryPlanner {
         public String toString() {
             return "group " + node.group().id() + " keeps all writes up to index " + commit
                     + ", and " + (last.index() - commit) + " more entries up to " + last
-                    + "; it loses all other writes that the members "
+                    + "; it loses all other writes that the missing members "
                     + missing.stream().map(Long::toHexString).toList() + " may have acknowledged"
                     + (abandoned().isEmpty()
                             ? ""
-                            : ", and all writes of the other recoveries, with the generations "
+                            : ", and all writes made after its other recoveries, in generations "
                                     + abandoned());
         }
     }
@@ -199,12 +199,12 @@ public final class RecoveryPlanner {
             return;
         }
         if (hasMajority) {
-            refuse("a majority of the voters runs the group, and can elect a leader");
+            refuse("a majority of the voters is running and can elect a leader, so no recovery is needed");
         } else if (!maybeNameBetter(own, survey) && !maybeRefuseState()) {
             try {
                 accept(own, survey, group.members(), uncommittedTerms(own));
             } catch (CompactedException | UnavailableException unstable) {
-                refuse("its log still waits for the disk");
+                refuse("its latest log entries are not on disk yet: check the disk, and plan again");
             }
         }
     }
@@ -223,12 +223,13 @@ public final class RecoveryPlanner {
         if (!node.isFenced()) {
             refuseAsStopped();
         } else if (!survey.known().equals(host.generations.of(group.id()))) {
-            refuse("it has just heard of another recovery: read its problem before you plan again");
+            refuse("it has just learned of another recovery of the group: check the member's problems in"
+                    + " RaftNode.details or jangada groups show before you plan again");
         } else if (!valid.isEmpty()) {
-            refuse("a recovery has replaced its generation, and the members " + valid
-                    + " run the new one");
+            refuse("the group was already recovered without this member, and members " + valid
+                    + " are running the recovered group");
         } else if (stored.lastIndex() != own.last().index()) {
-            refuse("it has stopped before its last entries were durable: start the group, and plan again");
+            refuse("the member stopped before its last entries were durable: start the group, and plan again");
         } else if (!maybeRefuseOwn(own) && !maybeNameBetter(own, survey)) {
             accept(own, survey, members, uncommittedTerms(own, stored));
         }
@@ -241,9 +242,9 @@ public final class RecoveryPlanner {
 
     private boolean maybeRefuseOwn(RaftStatus own) {
         if (group.status().isRemoved()) {
-            refuse("the group has removed this member");
+            refuse("the group has removed this member: plan on a current member");
         } else if (own.applied() == 0 || Generations.isEmptyStart(own.last())) {
-            refuse("this member has no state");
+            refuse("this member has no state: plan on a member that has the group's data");
         }
         return result.isDone();
     }
@@ -260,18 +261,22 @@ public final class RecoveryPlanner {
                 .anyMatch(log -> host.ledger.isRefused(log.getKey())
                         && Generations.isPastStart(log.getValue().end()));
         if (isDisputed || survivors.mayHaveTwoHistories()) {
-            refuse("the survivors may have two histories, and either may be the true one: "
+            refuse("the surviving members may have two diverged histories, and either may be the correct one: "
                     + survivors
-                    + ". A member with a loss may still have the most data. If one has started without its volume, and none of"
-                    + " its groups was repaired since, keep both directories, and restart it on the volume. Otherwise check which members"
+                    + ". A member that reports lost-data may still have the most data. If a host started without"
+                    + " its volume, and none of its groups has been repaired since, keep both the volume and the"
+                    + " directory that it used instead, and restart the host on the volume. Otherwise check which members"
                     + " have your data, stop the group or the host on the others, and plan again");
         } else if (best != own.memberId()) {
             String better = "member " + Long.toHexString(best) + ", whose log ends at "
-                    + survivors.best().getValue().end() + "; this one ends at " + own.last();
+                    + survivors.best().getValue().end() + "; this member's log ends at "
+                    + own.last();
             refuse(group.members().contains(best)
-                    ? "recover it on " + better
-                    : "the group may have moved, and still have a majority. Plan on " + better
-                            + ". If that member was removed and the later members are lost, stop the group there");
+                    ? "a different survivor takes precedence: recover it on " + better
+                    : "the group may have moved to other hosts, and may still have a majority there. Plan on "
+                            + better
+                            + ". If that member was removed from the group and the members that replaced it are"
+                            + " lost, stop the group on that member");
         }
         return result.isDone();
     }
@@ -289,7 +294,8 @@ public final class RecoveryPlanner {
                     Collections.unmodifiableSet(missing),
                     Generations.recoveredStart(before + 1 + rank), survey.known()));
         } catch (IllegalArgumentException noGenerationLeft) {
-            refuse("the next " + noGenerationLeft.getMessage());
+            refuse("the group number has no unused generation left: the next "
+                    + noGenerationLeft.getMessage());
         }
     }
 
@@ -329,7 +335,7 @@ public final class RecoveryPlanner {
     }
 
     private void refuseAsStopped() {
-        refuse("the group has stopped here"
+        refuse("the group has stopped on this host"
                 + group.status().failure().map(cause -> ": " + cause).orElse(""));
     }
 

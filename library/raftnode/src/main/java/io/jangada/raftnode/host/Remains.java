@@ -44,8 +44,9 @@ record Remains(SnapshotDirectory snapshots) {
 
     static IllegalArgumentException inTheWay(long group) {
         return new IllegalArgumentException("this host has no log of group " + group
-                + ", but other files of it, which may be the last copy: use another group number,"
-                + " or copy the host's directory and then destroy the group");
+                + ", but still has its snapshots or other files, which may be the last copy of its data: use a"
+                + " different group number,"
+                + " or back up the host's directory and then destroy the group");
     }
 
     /** Deletes the snapshots and the saved entries of {@code group}, durably. */

@@ -17,7 +17,7 @@ final class Survivors {
         @Override
         public String toString() {
             return "ends at " + end + ", with commit index " + commit
-                    + (hasLoss ? " and a loss" : "");
+                    + (hasLoss ? " (reports lost-data)" : "");
         }
     }
 

@@ -160,8 +160,9 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         List<Long> all = Stream.of(members.voters(), members.learners(), members.learnersNext())
                 .flatMap(List::stream).toList();
         if (!all.contains(self)) {
-            throw new IOException("the log of member %x ends without it among the members: %s"
-                    .formatted(self, members));
+            throw new IOException(
+                    "member %x is not part of the latest membership in its own log: %s"
+                            .formatted(self, members));
         }
         List<ConfChange> changes = new ArrayList<>();
         if (members.isJoint()) {

@@ -127,7 +127,10 @@ public final class Compaction {
                 cut.accept(
                         new SnapshotMark(new EntryId(storage.term(to), to), durable.confState()));
             } catch (CompactedException | UnavailableException e) {
-                throw new IllegalStateException("an applied entry is missing in the log: " + to, e);
+                throw new IllegalStateException(
+                        "internal error: cannot compact the Raft log, because it is"
+                                + " missing the applied entry at index " + to,
+                        e);
             }
         }
     }

@@ -221,7 +221,7 @@ public final class GroupLog implements GroupPart, WalClient {
             writer.reset(this, new SnapshotMark(new EntryId(storage.term(index), index),
                     storage.initialState().confState()));
         } catch (CompactedException | UnavailableException impossible) {
-            throw new InvariantViolation("the log has no term at index " + index);
+            throw new InvariantViolation("the Raft log is missing the entry at index " + index);
         }
     }
 
@@ -313,7 +313,10 @@ public final class GroupLog implements GroupPart, WalClient {
             try {
                 storage.applySnapshot(append.snapshot());
             } catch (SnapshotOutOfDateException e) {
-                throw new IllegalStateException("the core accepted an old snapshot", e);
+                throw new IllegalStateException(
+                        "internal error: Raft accepted a snapshot that is no newer than"
+                                + " the stored one",
+                        e);
             }
             durableStateIndex = append.snapshot().index();
             moveFirstIndex();
@@ -368,7 +371,7 @@ public final class GroupLog implements GroupPart, WalClient {
         storage.compact(mark.index());
         writer.mark(this, mark);
         moveFirstIndex();
-        LOGGER.log(Level.DEBUG, "log cut group={0,number,#} first={1}", group(),
+        LOGGER.log(Level.DEBUG, "log compacted group={0,number,#} first={1}", group(),
                 storage.firstIndex());
     }
 }

@@ -180,9 +180,10 @@ public final class GroupRecovery {
         }
         checkGeneration(applied);
         if (applied.index() > lastIndex) {
-            beginAnew(applied, "group " + config.group() + ": the state machine has applied "
+            beginAnew(applied, "group " + config.group() + ": the state machine has applied entry "
                     + applied.last() + ", but the log ends at index "
-                    + lastIndex + ": one of the two is an older copy");
+                    + lastIndex
+                    + ": the log and the state do not match, as if one were an older copy");
         }
         if (host != null && hardState.isEmpty()) {
             recordJoin();
@@ -247,7 +248,8 @@ public final class GroupRecovery {
                 && range < Generations.range(hardState.term())) {
             throw new IOException("group " + config.group() + " is in "
                     + Generations.describe(Generations.range(hardState.term()))
-                    + ", but the state machine has the state of " + Generations.describe(range)
+                    + ", but the state machine holds the state of an earlier group with this number, "
+                    + Generations.describe(range)
                     + ": move that state away, and start with an empty one");
         }
     }
@@ -288,7 +290,7 @@ public final class GroupRecovery {
         }
         checkGeneration(held);
         if (mark.index() > held.index() && !Generations.isEmptyStart(mark.id())) {
-            beginAnew(held, "group " + config.group() + ": the log begins after "
+            beginAnew(held, "group " + config.group() + ": the log starts after entry "
                     + mark.id() + ", but " + describeMissing(held));
         }
         if (!Generations.isEmptyStart(mark.id())) {
@@ -301,13 +303,13 @@ public final class GroupRecovery {
 
     private String describeMissing(AppliedState held) throws IOException {
         String missing = host != null && host.saves() != null
-                ? "no save in " + host.saves()
-                : "the state machine has applied " + held.last()
-                        + " and no intact snapshot file in " + snapshots.directory();
-        return missing + " reaches that far"
+                ? "no saved state in " + host.saves()
+                : "the state machine has only applied entry " + held.last()
+                        + ", and no intact snapshot file in " + snapshots.directory();
+        return missing + " covers the entries before the log"
                 + (snapshots.broken().isEmpty()
                         ? ""
-                        : "; set aside as damaged: " + snapshots.broken());
+                        : "; set aside as corrupt: " + snapshots.broken());
     }
 
     private AppliedState restore(SnapshotFile file) throws IOException {
@@ -343,13 +345,13 @@ public final class GroupRecovery {
     private void beginAnew(AppliedState held, String flaw) throws IOException {
         if (host == null || isOnlyVoter(host, held)) {
             throw new IOException(flaw + ". The group has no other member that could repair "
-                    + "this one: keep its files, and put back the state or the log that is missing."
+                    + "this one: keep this member's files, and put back the state or the log that is missing."
                     + " If that is gone and another member leads, remove this member and add it again."
-                    + " If none can lead, recover the group on a member that has the data."
+                    + " If no member can become leader, recover the group on a member that has the data."
                     + " Only if none has it, restore a backup in a new place");
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
-                flaw + ". The other members repair this one if they can elect a leader."
+                flaw + ". The other members will repair this one if they can elect a leader."
                         + " Otherwise, put back the state or the log that is missing");
         lacksState = held.index() <= lastIndex;
         if (!lacksState) {
@@ -418,7 +420,8 @@ public final class GroupRecovery {
                 storage.applySnapshot(
                         new Snapshot(mark.id(), applied.confState(), Bytes.EMPTY));
             } catch (SnapshotOutOfDateException e) {
-                throw new IllegalStateException("an empty storage takes any snapshot", e);
+                throw new IllegalStateException(
+                        "internal error: an empty log storage rejected a snapshot as outdated", e);
             }
         }
         /* The log may lack the latest commit index, but applied entries are committed. */

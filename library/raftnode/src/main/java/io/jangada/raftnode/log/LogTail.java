@@ -63,7 +63,9 @@ public record LogTail(AppliedState base, List<Entry> entries) {
             return List.copyOf(storage.entries(index + 1, storage.lastIndex() + 1, Long.MAX_VALUE));
         } catch (CompactedException impossible) {
             throw new InvariantViolation(
-                    "the log begins at " + storage.firstIndex() + ", not after " + index);
+                    "the entries after index " + index
+                            + " are needed, but the Raft log starts at index "
+                            + storage.firstIndex());
         }
     }
 
@@ -126,7 +128,8 @@ public record LogTail(AppliedState base, List<Entry> entries) {
             List<Command> batch = firstBatch(commands.subList(begin, commands.size()), limits);
             int count = applyBatch(machine, batch);
             Invariant.check(count > 0 && count <= batch.size(),
-                    "the state machine must return one result for each applied command", count,
+                    "the state machine must return one result for each applied command (results, commands)",
+                    count,
                     batch.size());
             begin += count;
         }
@@ -137,7 +140,8 @@ public record LogTail(AppliedState base, List<Entry> entries) {
             return machine.apply(batch).size();
         } catch (RuntimeException own) { // No group runs yet that would log the entry.
             own.addSuppressed(new IllegalStateException(
-                    "the state machine has failed index=" + batch.getFirst().index() + " term="
+                    "the state machine failed to apply a batch of entries index="
+                            + batch.getFirst().index() + " term="
                             + batch.getFirst().term() + " lastIndex=" + batch.getLast().index()));
             throw own;
         }
@@ -169,8 +173,9 @@ public record LogTail(AppliedState base, List<Entry> entries) {
             return new Changer(from, change.index(), 1, 0).change(ConfChangeEntries.open(change))
                     .config().toConfState();
         } catch (ConfChangeException impossible) {
-            throw new InvariantViolation("the change of membership in " + change.id()
-                    + " does not fit " + before + ": " + impossible.getMessage());
+            throw new InvariantViolation("the membership change in entry " + change.id()
+                    + " cannot be applied to the configuration " + before + ": "
+                    + impossible.getMessage());
         }
     }
 }

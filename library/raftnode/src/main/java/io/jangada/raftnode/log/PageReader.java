@@ -47,7 +47,7 @@ public record PageReader(Group group, Inbox inbox, GroupStorage storage, StoredG
             return;
         }
         LOGGER.log(group.level(Level.ERROR, "old entries cannot be read"),
-                "old entries cannot be read, lagging members get a snapshot group="
+                "old entries cannot be read, lagging members get a snapshot instead: check the disk group="
                         + group.id() + " index=" + from,
                 failure);
         group.readFailed();

@@ -24,7 +24,8 @@ public record TailEnd(AppliedState state, long uncommittedCount) {
         long uncommittedCount = 0;
         while (state.index() < recovered.storage().lastIndex()) {
             LogTail page = new LogTail(state, stored.read(state.index() + 1, PAGE_BYTES));
-            Invariant.check(!page.entries().isEmpty(), "the log lacks an entry of its tail",
+            Invariant.check(!page.entries().isEmpty(),
+                    "the WAL is missing an entry (missing index, last index)",
                     state.index() + 1, recovered.storage().lastIndex());
             reader.accept(page);
             state = new AppliedState(page.last(), page.members());

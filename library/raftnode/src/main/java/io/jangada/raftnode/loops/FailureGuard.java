@@ -18,7 +18,10 @@ public record FailureGuard(BooleanSupplier isStopped, Consumer<Exception> failed
         } catch (RuntimeException unexpected) { // The group stops on this member, and its data stays.
             failed.accept(unexpected);
         } catch (StackOverflowError | LinkageError | AssertionError own) {
-            failed.accept(new IllegalStateException("an error in the group's own code", own));
+            failed.accept(new IllegalStateException(
+                    "the state machine or another task of the group threw an"
+                            + " Error, so the group stops on this member",
+                    own));
         }
     }
 }

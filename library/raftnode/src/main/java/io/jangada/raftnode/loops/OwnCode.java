@@ -19,7 +19,8 @@ public final class OwnCode {
         } catch (Exception own) {
             failed.accept(own);
         } catch (StackOverflowError | LinkageError | AssertionError own) {
-            failed.accept(new IllegalStateException("the state cannot be written", own));
+            failed.accept(new IllegalStateException(
+                    "the state machine threw an Error while writing a snapshot", own));
         }
         return Optional.empty();
     }

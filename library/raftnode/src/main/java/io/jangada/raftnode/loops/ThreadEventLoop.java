@@ -132,7 +132,9 @@ public final class ThreadEventLoop implements EventLoop {
     @Override
     public void executeAndWait(Runnable task) {
         if (inLoop()) {
-            throw new IllegalStateException("a loop cannot wait for itself");
+            throw new IllegalStateException(
+                    "a blocking call on the event loop's own thread would deadlock: make"
+                            + " the call from a different thread");
         }
         CountDownLatch done = new CountDownLatch(1);
         execute(() -> {

@@ -106,9 +106,9 @@ public record Forwarded(long group, long member, Network network, Inbox inbox,
             switch (refusal.reason()) {
                 case DISK_FULL -> proposals.refuse(sequence, DropReason.DISK_FULL);
                 case CHANGE_PENDING -> changes.end(sequence, new MembershipResult.Invalid(true,
-                        "an earlier change is still in progress on the leader"));
+                        "an earlier membership change is still in progress on the leader: retry when it has finished"));
                 case CHANGE_IMPOSSIBLE -> changes.end(sequence, new MembershipResult.Invalid(false,
-                        "the change does not fit the leader's configuration"));
+                        "the membership change is not valid for the leader's current configuration: check the group's members"));
                 case TRANSFER_IN_PROGRESS -> refuse(sequence, DropReason.TRANSFER_IN_PROGRESS);
                 case UNCOMMITTED_LIMIT -> refuse(sequence, DropReason.UNCOMMITTED_LIMIT);
                 case NO_LEADER -> refuse(sequence, DropReason.NO_LEADER);
@@ -161,7 +161,8 @@ public record Forwarded(long group, long member, Network network, Inbox inbox,
     private static String explain(ConfChangeRefusal refusal) {
         return switch (refusal) {
             case ConfChangeRefusal.Pending(long index, long applied) ->
-                "a change may be in the log up to index " + index + ", applied is " + applied;
+                "an earlier membership change may be pending: retry when the leader has applied index "
+                        + index + " (it has applied " + applied + ")";
             case ConfChangeRefusal.MustLeaveJoint() ->
                 "the group must first leave its joint configuration";
             case ConfChangeRefusal.NotJoint() -> "there is no joint configuration to leave";

@@ -115,7 +115,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
                     ? Math.max(version, sessions.addedVersion())
                     : version;
         } else if (SessionSetup.isMarked(command)) {
-            throw new IllegalArgumentException("the command begins with the bytes "
+            throw new IllegalArgumentException("a command must not start with the bytes "
                     + Long.toHexString(SessionCommand.MAGIC) + ", which are reserved for sessions");
         }
         long proposer = agreement.proposer(group.memberId(), needed, SessionSetup.isMarked(logged));
@@ -185,7 +185,8 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
     private CompletableFuture<ProposalResult<R>> begin(Bytes command) {
         if (command.size() > group.config().limits().proposalBytesMax()) {
             throw new IllegalArgumentException("the command has " + command.size()
-                    + " bytes, more than " + group.config().limits().proposalBytesMax());
+                    + " bytes, more than GroupLimits.proposalBytesMax, which is "
+                    + group.config().limits().proposalBytesMax());
         }
         CompletableFuture<ProposalResult<R>> result = new GuardedFuture<>();
         instruments.proposed(group.id(), result);

@@ -315,7 +315,7 @@ public final class Reads implements GroupPart {
     public void dropped(Bytes context, DropReason reason) {
         if (reason == DropReason.ANOTHER_LOG) {
             inbox.fail(new IllegalStateException("member " + Long.toHexString(group.memberId())
-                    + " has committed more of group " + group.id()
+                    + " has committed more entries of group " + group.id()
                     + " than its leader: it has the log of another cluster, such as one that was"
                     + " restored from a backup on this member alone"));
         }

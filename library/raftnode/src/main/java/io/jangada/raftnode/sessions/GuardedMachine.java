@@ -172,7 +172,8 @@ public record GuardedMachine<R>(StateMachine<R> machine,
 
     private static IllegalStateException unknownSessions() {
         return new IllegalStateException(
-                "the group has added sessions, which this member's program does not know: start one that calls SessionStateMachine.addedInVersion");
+                "the group now uses sessions, but this member's state machine does not: upgrade this member to a"
+                        + " version of your program that calls SessionStateMachine.addedInVersion");
     }
 
     private record Snapshot(StateSnapshot state) implements StateSnapshot {

@@ -39,7 +39,8 @@ public final class OpenCalls {
     public synchronized long open() {
         if (open.size() >= countMax) {
             throw new IllegalStateException("session " + session + " has " + open.size()
-                    + " open calls, at most " + countMax);
+                    + " open calls, and the limit is " + countMax
+                    + ": finish a call before you start another");
         }
         open.add(++last);
         return last;

@@ -44,14 +44,15 @@ public final class SessionClock {
         if (isFarAhead != wasFarAhead.get() && wasFarAhead.compareAndSet(!isFarAhead, isFarAhead)) {
             if (isFarAhead) {
                 LOGGER.log(levels.of(Level.ERROR, "clock is ahead", group),
-                        "this member's clock is ahead of the others' by more than "
+                        "this member's clock is ahead of the other members' clocks by more than "
                                 + limit
-                                + ", which would expire their sessions; its own sessions are refused"
-                                + " until the clock is set group=" + group + " member="
+                                + ", which would expire their sessions; this member refuses session requests until"
+                                + " you correct its clock group=" + group + " member="
                                 + Long.toHexString(member));
             } else {
-                LOGGER.log(levels.of(Level.INFO, "clock is right again", group),
-                        "this member's clock is right again group=" + group
+                LOGGER.log(levels.of(Level.INFO, "clock is no longer ahead", group),
+                        "this member's clock is no longer ahead, so it accepts session requests again group="
+                                + group
                                 + " member=" + Long.toHexString(member));
             }
         }

@@ -65,12 +65,15 @@ public final class SessionRows {
     public void loadInto(SessionTable table) throws IOException {
         Bytes head = rows.isEmpty() ? head(0, 0) : rows.remove(HEAD_KEY);
         if (head == null || head.size() < Long.BYTES) {
-            throw new IOException("the stored session table lacks its first row");
+            throw new IOException(
+                    "the stored session table is missing its header record: readSessionRows must"
+                            + " return every record that was passed to commit");
         }
         long version = head.asByteBuffer().getLong();
         if (version != VERSION) {
             throw new IOException(
-                    "the stored session table has version " + version + ", not " + VERSION);
+                    "the stored session table has version " + version
+                            + ", but this release reads version " + VERSION);
         }
         ByteBuffer fields = fields(HEAD_KEY, head);
         table.replace(fields.getLong(Long.BYTES), fields.getLong(2 * Long.BYTES), sessions());
@@ -87,7 +90,8 @@ public final class SessionRows {
                     SessionTable.Entry::new);
             if (!rows.containsKey(key(session))) {
                 throw new IOException(
-                        "the stored session table lacks the row of session " + session.id);
+                        "the stored session table is missing the record of session " + session.id
+                                + ": readSessionRows must return every record that was passed to commit");
             }
             if (key.hasRemaining()) {
                 session.answers.put(key.getLong(), row.getValue());
@@ -111,8 +115,8 @@ public final class SessionRows {
 
     private static IOException foreign(Bytes key, Bytes value) {
         return new IOException(
-                "a row with a key of " + key.size() + " bytes and a value of " + value.size()
-                        + " bytes is not part of a session table: readSessionRows must give"
-                        + " the rows as commit got them");
+                "a record with a key of " + key.size() + " bytes and a value of " + value.size()
+                        + " bytes is not part of a session table: readSessionRows must return the records exactly"
+                        + " as they were passed to commit");
     }
 }

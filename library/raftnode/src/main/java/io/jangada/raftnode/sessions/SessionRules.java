@@ -44,7 +44,9 @@ public record SessionRules(SessionLimits limits, boolean isLogged,
                     in.list(GroupConfig.SKIPPED_ENTRIES_MAX,
                             () -> new SessionCommand.Skipped(in.int64(), in.int64())));
         } catch (MalformedFieldException malformed) {
-            throw new IOException("the rules of the stored session table are damaged", malformed);
+            throw new IOException(
+                    "the stored session table is corrupt: cannot decode its limits and skipped calls",
+                    malformed);
         }
     }
 

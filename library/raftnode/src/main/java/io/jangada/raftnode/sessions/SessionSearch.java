@@ -45,7 +45,8 @@ public final class SessionSearch {
     /** The error for sessions that the host has not found. It could not log their limits. */
     public static IllegalStateException hidden() {
         return new IllegalStateException(
-                "another state machine hides the SessionStateMachine from the host: let it forward each call of isPersistent, on the caller's thread");
+                "the host cannot find the SessionStateMachine, because another state machine wraps it: the wrapper"
+                        + " must delegate every isPersistent call to it, on the calling thread");
     }
 
     private static <E extends Exception> Optional<SessionSetup> during(Call<E> call) throws E {

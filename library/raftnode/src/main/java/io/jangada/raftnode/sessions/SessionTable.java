@@ -313,7 +313,8 @@ public final class SessionTable {
     public void readFrom(DataInputStream in) throws IOException {
         int version = in.readInt();
         if (version != VERSION) {
-            throw new IOException("the session table has version " + version + ", not " + VERSION);
+            throw new IOException("the session table has version " + version
+                    + ", but this release reads version " + VERSION);
         }
         long storedMillis = in.readLong();
         List<Entry> stored = new ArrayList<>();
@@ -329,7 +330,9 @@ public final class SessionTable {
                 int size = in.readInt();
                 Bytes answer = Bytes.wrap(in.readNBytes(size));
                 if (answer.size() != size) {
-                    throw new IOException("the session table ends in session " + id);
+                    throw new IOException(
+                            "the snapshot's session table is truncated in the middle of session "
+                                    + id);
                 }
                 session.answers.put(number, answer);
             }

@@ -87,8 +87,8 @@ public record SessionUse(Disk disk, Path directory, long group) {
         if (proven.isEmpty() && recorded.isPresent() && own == CommandForm.SESSIONS
                 && machine instanceof SessionStateMachine) {
             throw new IllegalArgumentException("the log of group " + group
-                    + " does not tell whether it has run with sessions: start it with the state machine"
-                    + " of its last run, call RaftNode.takeSnapshot, and change the state machine then");
+                    + " does not show whether the group has used sessions: start the group with the state machine"
+                    + " that it used last, call RaftNode.takeSnapshot, and then switch to the new state machine");
         }
     }
 

@@ -15,25 +15,26 @@ final class BadSaveException extends IOException {
 
     static BadSaveException blank() {
         return new BadSaveException(
-                "the save has written nothing, or only empty files. If that is the whole state, return true from"
+                "DirectoryState.save wrote nothing, or only empty files. If that is the whole state, return true from"
                         + " DirectoryState.maySaveNothing. If another thread writes the files, "
                         + REMEDY);
     }
 
     static BadSaveException withoutDirectory() {
         return new BadSaveException(
-                "the save has deleted its directory, and must create it again. If another thread does that, "
+                "DirectoryState.save deleted its target directory, and must create it again before it returns. If"
+                        + " another thread creates it, "
                         + REMEDY);
     }
 
     static BadSaveException lateInLastSave(Path file) {
         return new BadSaveException(late(file).getMessage()
-                + ". If another program has put it there, move the file away");
+                + ". If another program put it there, move the file away");
     }
 
     static BadSaveException late(Path file) {
         return new BadSaveException("the file " + file.toString().replaceAll("\\p{Cc}", "?")
-                + " was written after its save had ended. If another thread of the state writes it, "
+                + " was written after DirectoryState.save had finished. If another thread of your state machine writes it, "
                 + REMEDY);
     }
 }

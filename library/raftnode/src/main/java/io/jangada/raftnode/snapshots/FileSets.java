@@ -107,7 +107,8 @@ public final class FileSets {
         try {
             deleteTree(disk, directory);
         } catch (IOException e) { // A thread of the group's last run may still write there.
-            LOGGER.log(Level.WARNING, "cannot delete the files of old snapshots: {0}",
+            LOGGER.log(Level.WARNING,
+                    "failed to delete the files of old snapshots, which still use disk space: {0}",
                     e.toString());
         }
     }
@@ -177,7 +178,9 @@ public final class FileSets {
                     return Optional.of(new ReceivedFiles(this, directory, manifest));
                 }
             } catch (InvalidFilesException | NoSuchFileException e) {
-                LOGGER.log(Level.WARNING, "snapshot not used directory={0} reason={1}", directory,
+                LOGGER.log(Level.WARNING,
+                        "ignoring a corrupt or incomplete snapshot directory={0} reason={1}",
+                        directory,
                         e.toString());
             }
         }
@@ -207,7 +210,9 @@ public final class FileSets {
             disk.link(directory.resolve("file"), directory.resolve("link"));
             return true;
         } catch (IOException | UnsupportedOperationException e) {
-            LOGGER.log(Level.WARNING, "no hard links, so the snapshot comes as a stream: {0}",
+            LOGGER.log(Level.WARNING,
+                    "cannot create hard links in the snapshot directory, so this member receives"
+                            + " the snapshot as a stream instead of files: {0}",
                     e.toString());
             return false;
         } finally {
@@ -219,8 +224,10 @@ public final class FileSets {
     void checkRoomForLog() throws IOException {
         long freeBytes = disk.freeBytes(root);
         if (freeBytes < SnapshotStore.LOG_RESERVE_BYTES) {
-            throw new DiskFullException("no room for a snapshot: " + freeBytes
-                    + " bytes are free, and the log needs " + SnapshotStore.LOG_RESERVE_BYTES);
+            throw new DiskFullException("not enough free disk space for a snapshot: " + freeBytes
+                    + " bytes are free, but " + SnapshotStore.LOG_RESERVE_BYTES
+                    + " must stay free for the WAL."
+                    + " Free or add disk space");
         }
     }
 
@@ -276,7 +283,9 @@ public final class FileSets {
             disk.delete(draftOf(directory));
             deleteTree(disk, directory);
         } catch (IOException e) {
-            LOGGER.log(Level.WARNING, "cannot delete the files of a snapshot: {0}", e.toString());
+            LOGGER.log(Level.WARNING,
+                    "failed to delete the files of a snapshot, will retry at the next start: {0}",
+                    e.toString());
         }
     }
 

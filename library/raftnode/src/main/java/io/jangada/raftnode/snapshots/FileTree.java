@@ -67,7 +67,8 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
         SequencedMap<String, Manifest.Item> summed = new LinkedHashMap<>();
         Pieces checkRunning = (piece, position) -> {
             if (isCancelled.getAsBoolean()) {
-                throw new InterruptedIOException("the group has stopped");
+                throw new InterruptedIOException(
+                        "the snapshot was cancelled, because the group has stopped");
             }
         };
         for (Manifest.Item item : items) {

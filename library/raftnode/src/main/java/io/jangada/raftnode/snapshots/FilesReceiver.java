@@ -51,7 +51,7 @@ final class FilesReceiver implements Receiver {
     public void write(ByteBuffer part) throws IOException {
         if (part.remaining() > totalBytes - position) {
             throw new InvalidFilesException(
-                    "a snapshot goes on beyond its " + totalBytes + " bytes");
+                    "the received snapshot is longer than the announced " + totalBytes + " bytes");
         }
         isSpoiled = true;
         while (manifest == null && part.hasRemaining()) {
@@ -84,10 +84,11 @@ final class FilesReceiver implements Receiver {
         Manifest sent = Manifest.decode(head, sets.saves != null);
         long sentBytes = position + sent.fileBytes();
         if (!sets.isOwn(sent) || !sent.at().equals(offered) || sentBytes != totalBytes) {
-            throw new InvalidFilesException("the manifest has cluster %x, group %d, %s and %d bytes"
-                    .formatted(sent.clusterId(), sent.group(), sent.at(), sentBytes)
-                    + ", but the offer has cluster %x, group %d, %s and %d bytes"
-                            .formatted(sets.clusterId, sets.group, offered, totalBytes));
+            throw new InvalidFilesException(
+                    "the received snapshot's manifest has cluster %x, group %d, %s and %d bytes"
+                            .formatted(sent.clusterId(), sent.group(), sent.at(), sentBytes)
+                            + ", but the sender announced cluster %x, group %d, %s and %d bytes"
+                                    .formatted(sets.clusterId, sets.group, offered, totalBytes));
         }
         manifest = sent;
     }
@@ -144,7 +145,8 @@ final class FilesReceiver implements Receiver {
     @Override
     public void suspend() throws IOException {
         if (isSpoiled) {
-            throw new IOException("a part was invalid, or could not be written");
+            throw new IOException(
+                    "an earlier chunk of the snapshot was invalid, or could not be written");
         }
         forceAndClose();
     }
@@ -157,7 +159,8 @@ final class FilesReceiver implements Receiver {
     public ReceivedSnapshot commit() throws IOException {
         if (manifest == null || completeCount < manifest.files().size()) {
             throw new InvalidFilesException(
-                    "a snapshot is incomplete after " + position + " of " + totalBytes + " bytes");
+                    "the received snapshot is incomplete after " + position + " of " + totalBytes
+                            + " bytes");
         }
         return sets.commit(directory, manifest);
     }

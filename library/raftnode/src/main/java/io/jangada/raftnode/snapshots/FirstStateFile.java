@@ -41,7 +41,8 @@ public record FirstStateFile(FileSets sets) {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("each Java platform has SHA-256", impossible);
+            throw new IllegalStateException(
+                    "this JVM does not provide SHA-256: check its security providers", impossible);
         }
     }
 

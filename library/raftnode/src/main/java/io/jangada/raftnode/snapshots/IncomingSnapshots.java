@@ -63,7 +63,9 @@ final class IncomingSnapshots {
     /** See {@link Snapshots#receive}. */
     SnapshotSink receive(SnapshotOffer offer) throws IOException {
         if (accepted.size() >= ACCEPTED_MAX) {
-            throw new IOException(ACCEPTED_MAX + " earlier snapshots still wait to be restored");
+            throw new IOException(
+                    "cannot accept a snapshot yet: " + ACCEPTED_MAX + " earlier snapshots are still"
+                            + " waiting to be restored");
         }
         Receiver begun = partial.take(offer);
         Receiver receiver = begun != null ? begun : begin(offer);
@@ -155,7 +157,8 @@ final class IncomingSnapshots {
             checkRunning();
             if (position != receiver.bytes()) {
                 throw new IOException(
-                        "a part at " + position + " came after " + receiver.bytes() + " bytes");
+                        "a snapshot chunk arrived out of order: its offset is " + position
+                                + ", expected " + receiver.bytes());
             }
             receiver.write(part.asByteBuffer());
             hasRoom = hasRoom || room.check(offer, receiver);
@@ -170,7 +173,9 @@ final class IncomingSnapshots {
             Message.InstallSnapshot header = offer.header();
             if (!snapshot.at().confState().equals(header.snapshot().confState())) {
                 snapshot.release();
-                throw new IOException("the snapshot's members differ from those in its header");
+                throw new IOException(
+                        "the received snapshot is rejected, because its membership differs from the"
+                                + " one that the sender announced");
             }
             meter.close();
             inbox.post(new GroupEvent.SnapshotReceived(header, snapshot));
@@ -179,7 +184,8 @@ final class IncomingSnapshots {
 
         private void checkRunning() throws InterruptedIOException {
             if (group.isStopped()) {
-                throw new InterruptedIOException("the group has stopped");
+                throw new InterruptedIOException(
+                        "the snapshot was cancelled, because the group has stopped");
             }
         }
 
@@ -194,7 +200,9 @@ final class IncomingSnapshots {
             try {
                 receiver.abort();
             } catch (IOException e) {
-                LOGGER.log(Level.WARNING, "cannot delete the received part of a snapshot", e);
+                LOGGER.log(Level.WARNING,
+                        "failed to delete a partially received snapshot, which still uses disk space",
+                        e);
             }
         }
     }

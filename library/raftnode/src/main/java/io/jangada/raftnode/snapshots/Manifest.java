@@ -90,13 +90,15 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
 
         InvalidFilesException truncated() {
             return new InvalidFilesException(
-                    "the snapshot's file " + name + " no longer has " + bytes + " bytes");
+                    "the snapshot's file " + name
+                            + " no longer has " + bytes
+                            + " bytes, so it changed after the snapshot was taken");
         }
 
         void verify(CRC32C content) throws IOException {
             if ((int) content.getValue() != checksum) {
                 throw new InvalidFilesException("the snapshot's file " + name
-                        + " is damaged or has changed: its checksum does not match");
+                        + " is corrupt or has changed: its checksum does not match");
             }
         }
     }
@@ -150,7 +152,7 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
             throw new InvalidFilesException(
                     "a snapshot has the file name \"" + name.replaceAll("\\P{Print}", "?")
                             + "\": use only ASCII letters, digits, '.', '-' and '_',"
-                            + " no dot at the end, and no name of a device");
+                            + " no dot at the end, and no Windows device name such as NUL");
         }
     }
 
@@ -158,7 +160,7 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
     static int checkSize(long bytes) throws IOException {
         if (bytes <= HEAD_BYTES || bytes > BYTES_MAX) {
             throw new InvalidFilesException("a snapshot's manifest has " + bytes
-                    + " bytes, outside of " + (HEAD_BYTES + 1) + " to " + BYTES_MAX);
+                    + " bytes, must have between " + (HEAD_BYTES + 1) + " and " + BYTES_MAX);
         }
         return (int) bytes;
     }
@@ -211,14 +213,15 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
         if (in.readInt() != encoded.length || in.readInt() != checksum(encoded)) {
             throw new InvalidFilesException(
-                    "a snapshot's manifest is damaged: its checksum does not match");
+                    "a snapshot's manifest is corrupt: its checksum does not match");
         }
         try {
             int version = in.readInt();
             int wanted = isTree ? TREE_VERSION : VERSION;
             if (version != wanted) {
                 throw new IOException(
-                        "a snapshot's manifest has version " + version + ", not " + wanted);
+                        "a snapshot's manifest has version " + version
+                                + ", but this member expects version " + wanted);
             }
             long clusterId = in.readLong();
             long group = in.readLong();
@@ -244,11 +247,12 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
             }
             if (i > 0 && file.name().compareTo(files.getLast().name()) <= 0) {
                 throw new InvalidFilesException(
-                        "a snapshot lists the file " + file.name() + " twice or out of order");
+                        "a snapshot's manifest lists the file " + file.name()
+                                + " twice or out of order");
             }
             if (file.bytes() < 0 || file.bytes() > FILE_BYTES_MAX) {
                 throw new InvalidFilesException("the snapshot's file " + file.name() + " has "
-                        + file.bytes() + " bytes, outside of 0 to " + FILE_BYTES_MAX);
+                        + file.bytes() + " bytes, must have between 0 and " + FILE_BYTES_MAX);
             }
             files.add(file);
         }
@@ -267,7 +271,8 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
             if (link <= previous || link >= files.size() || original < 0 || original >= link
                     || files.get(link).isDirectory() || files.get(original).isDirectory()) {
                 throw new InvalidFilesException(
-                        "a snapshot links item %d of %d to item %d: each link must follow its file"
+                        ("a snapshot's manifest is malformed: item %d of %d is a hard link to item %d, but a link"
+                                + " must refer to an earlier file")
                                 .formatted(link, files.size(), original));
             }
             files.set(link, files.get(original).linkedAs(files.get(link).name()));

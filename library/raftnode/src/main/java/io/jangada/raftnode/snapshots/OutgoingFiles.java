@@ -56,8 +56,9 @@ final class OutgoingFiles implements SendableSnapshot {
             AppliedState at = write(state, directory, meters);
             sets.checkRoomForLog();
             if (!sets.disk.listDirectories(directory).isEmpty()) {
-                throw new InvalidFilesException("a snapshot may have no subdirectory, but has "
-                        + sets.disk.listDirectories(directory));
+                throw new InvalidFilesException(
+                        "StateSnapshot.writeFiles must not create subdirectories, but created "
+                                + sets.disk.listDirectories(directory));
             }
             Manifest manifest = describe(sets, directory, at, meters);
             made = new OutgoingFiles(sets, new SharedSet(sets, directory), manifest,
@@ -77,8 +78,9 @@ final class OutgoingFiles implements SendableSnapshot {
         try (writing) {
             AppliedState at = state.writeFiles(directory);
             if (at.index() < indexMin) {
-                throw new InvalidFilesException("writeFiles has returned index " + at.index()
-                        + ", below the snapshot's index " + indexMin);
+                throw new InvalidFilesException(
+                        "StateSnapshot.writeFiles returned index " + at.index()
+                                + ", must be at least the snapshot's index " + indexMin);
             }
             return at;
         }
@@ -227,7 +229,8 @@ final class OutgoingFiles implements SendableSnapshot {
                     file.close();
                 }
             } catch (IOException e) {
-                LOGGER.log(Level.WARNING, "snapshot file not closed", e);
+                LOGGER.log(Level.WARNING,
+                        "failed to close a snapshot file after reading it, continuing", e);
             }
             file = null;
             crc.reset();

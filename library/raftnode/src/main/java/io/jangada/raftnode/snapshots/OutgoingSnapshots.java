@@ -173,7 +173,10 @@ final class OutgoingSnapshots {
                     snapshot.bytes());
             network.sendSnapshot(group.id(), message, source, delivered);
         } catch (IOException e) {
-            LOGGER.log(group.level(Level.WARNING, "snapshot not sent"), "snapshot not sent",
+            LOGGER.log(group.level(Level.WARNING, "snapshot not sent"),
+                    "snapshot not sent, because it could not"
+                            + " be read; the leader will retry group=" + group.id() + " to="
+                            + Long.toHexString(message.to()),
                     e);
             inbox.post(new GroupEvent.SnapshotNotRead(snapshot, e));
             delivered.accept(false);

@@ -72,7 +72,9 @@ public final class PartialSnapshot {
         try {
             receiver.suspend();
         } catch (IOException e) {
-            LOGGER.log(Level.WARNING, "the received part of a snapshot cannot be kept: {0}",
+            LOGGER.log(Level.WARNING,
+                    "cannot keep a partially received snapshot, so the next transfer starts from"
+                            + " the beginning: {0}",
                     e.toString());
             delete(now);
             return;
@@ -100,7 +102,9 @@ public final class PartialSnapshot {
         try {
             old.receiver().abort();
         } catch (IOException e) {
-            LOGGER.log(Level.WARNING, "cannot delete the received part of a snapshot", e);
+            LOGGER.log(Level.WARNING,
+                    "failed to delete a partially received snapshot, which still uses disk space",
+                    e);
         }
     }
 }

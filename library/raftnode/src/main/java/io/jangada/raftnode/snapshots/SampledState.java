@@ -44,11 +44,13 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
         } catch (TimeoutException unfinished) {
             call.end().cancel(false);
             throw new IOException(
-                    "the result of saveAsync is not done after " + within.toSeconds() + " s",
+                    "the future returned by saveAsync did not complete within " + within.toSeconds()
+                            + " s",
                     unfinished);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while the state saved");
+            throw new InterruptedIOException(
+                    "interrupted while waiting for the DirectoryState to finish saving");
         } finally {
             if (sample == null) {
                 call.delete();
@@ -92,7 +94,8 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
             call.checkComplete();
             try {
                 if (!hash(tree).equals(contents)) { // A record that ends with its own CRC-32C keeps the file's checksum.
-                    throw new InvalidFilesException("a file of an earlier save has changed");
+                    throw new InvalidFilesException(
+                            "a file that an earlier save() wrote has changed since");
                 }
             } catch (InvalidFilesException | NoSuchFileException changed) {
                 throw new IOException(Saves.explain(changed) + ". " + SaveHealth.LINK_RULE,

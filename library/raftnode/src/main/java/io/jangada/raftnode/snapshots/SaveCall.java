@@ -54,7 +54,8 @@ final class SaveCall {
         directory = Files.createDirectories(scratch.resolve(FileTree.STATE));
         try {
             mayBeBlank = isStateEmpty || state.maySaveNothing();
-            end = requireNonNull(state.saveAsync(directory), "saveAsync has returned null");
+            end = requireNonNull(state.saveAsync(directory),
+                    "DirectoryState.saveAsync must not return null");
         } catch (Exception own) {
             throw failure(own);
         } finally {
@@ -72,7 +73,7 @@ final class SaveCall {
     }
 
     private static IOException failure(@Nullable Throwable own) {
-        return new IOException("the state machine's save() has failed: " + own, own);
+        return new IOException("the state machine's save() failed: " + own, own);
     }
 
     /** Waits for the files, and returns them without their checksums. One thread at a time. */
@@ -109,7 +110,8 @@ final class SaveCall {
             return Optional.of(Objects.requireNonNullElse(failed.getCause(), failed));
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while the state saved");
+            throw new InterruptedIOException(
+                    "interrupted while waiting for the DirectoryState to finish saving");
         }
     }
 
@@ -139,8 +141,9 @@ final class SaveCall {
         Listing now = Listing.of(directory);
         listing.names().stream().filter(name -> now.isOverwrittenSince(listing, name)).findFirst()
                 .ifPresent(name -> LOGGER.log(Level.WARNING,
-                        "a file has a new timestamp before its checksum, so the save may have later"
-                                + " commands. " + SaveHealth.LINK_RULE + " file="
+                        "a file's timestamp changed between save() and the computation of its checksum, so the"
+                                + " saved state may include later commands. " + SaveHealth.LINK_RULE
+                                + " file="
                                 + scratch.resolve(name)));
     }
 

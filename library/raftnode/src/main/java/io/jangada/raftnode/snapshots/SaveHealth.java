@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * background thread at a time. Any thread may read the problems.
  */
 final class SaveHealth {
-    static final String LINK_RULE = "A state must not overwrite a file that its save has linked, or for which neverChanges returns true";
+    static final String LINK_RULE = "A DirectoryState must not overwrite a file that save() has hard-linked, or"
+            + " for which neverChanges returns true";
     private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
     private static final long INSPECTION_NANOS = Duration.ofSeconds(10).toNanos();
     /** So long after its last command or save, a state may still change files in the background. */
@@ -110,10 +111,11 @@ final class SaveHealth {
             intact = now;
             flaw = null;
         } catch (BadSaveException late) {
-            flawed(last, late.getMessage() + ". Members that have taken this save lack that file");
+            flawed(last, late.getMessage()
+                    + ". Members that received this saved state as a snapshot are missing that file");
         } catch (InvalidFilesException | NoSuchFileException damaged) {
             flawed(last, Saves.explain(damaged) + ". " + LINK_RULE
-                    + ". If the state itself is intact, RaftNode.takeSnapshot replaces the save");
+                    + ". If the live state is intact, call RaftNode.takeSnapshot to save it again");
         } catch (IOException | RuntimeException failed) { // The disk, or the application's neverChanges.
             flawed(last, failed.toString());
         }
@@ -122,7 +124,8 @@ final class SaveHealth {
     private void flawed(StoredSave save, String why) {
         if (save.equals(saves.last())) { // Otherwise a newer save has just deleted it.
             flaw = logIfNew(flaw, Level.ERROR,
-                    "the member cannot restart from its last save " + inspected + ": " + why);
+                    "the member cannot restart from its last saved state " + inspected + ": "
+                            + why);
         }
     }
 
@@ -143,14 +146,14 @@ final class SaveHealth {
             purposes.add("restart");
         }
         if (nextBytes > freeBytes) {
-            purposes.add(hasPeers ? "take a leader's snapshot" : "save");
+            purposes.add(hasPeers ? "install a snapshot from the leader" : "save its state");
         }
         shortage = purposes.isEmpty()
                 ? null
                 : logIfNew(shortage, Level.WARNING,
                         SaveSpace.shortage(String.join(" or ", purposes),
                                 Math.max(restartBytes, nextBytes), freeBytes)
-                                + ". If your saves link files, RaftNode.takeSnapshot may free space");
+                                + ". If your save() creates hard links, RaftNode.takeSnapshot may free space");
     }
 
     private String logIfNew(@Nullable String before, Level level, String problem) {
@@ -200,17 +203,20 @@ final class SaveHealth {
         Consumer<String> saveFailed = why -> problems
                 .add(new MemberDetails.Problem(GroupProblem.SAVE_FAILED, why));
         if (applied.index() == 0 && !saves.reachesLog(0)) {
-            saveFailed.accept("the last save is missing in " + saves.root()
-                    + ", so the state keeps its own files until a leader sends"
-                    + " a save. Without a leader, put the save back, or make those files the first state of a new group");
+            saveFailed.accept("the last saved state is missing from " + saves.root()
+                    + ", so the member leaves the DirectoryState's own files untouched until a leader sends a"
+                    + " snapshot. If there is no leader, put the saved state back, or use those files as the"
+                    + " initial state of a new group");
         }
         Optional.ofNullable(flaw).ifPresent(saveFailed);
         Optional.ofNullable(failure)
-                .map(failed -> "the log grows until a save succeeds: " + failed.getMessage())
+                .map(failed -> "the state could not be saved, so the log grows until a retry succeeds: "
+                        + failed.getMessage())
                 .ifPresent(saveFailed);
         if (hangs) {
-            saveFailed.accept("the log grows, because the result of saveAsync is not done after "
-                    + UNFINISHED_MAX.toMinutes() + " minutes");
+            saveFailed.accept(
+                    "the log cannot be compacted, because the future returned by saveAsync has not completed after "
+                            + UNFINISHED_MAX.toMinutes() + " minutes");
         }
         Optional.ofNullable(shortage).ifPresent(
                 why -> problems.add(new MemberDetails.Problem(GroupProblem.DISK_LOW, why)));

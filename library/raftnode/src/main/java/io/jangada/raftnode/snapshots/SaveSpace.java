@@ -42,7 +42,7 @@ record SaveSpace(long bytes, long copiedBytes, long growthBytes, long unsharedBy
     /** Says that the free space is not enough for {@code purpose}. */
     static String shortage(String purpose, long neededBytes, long freeBytes) {
         return "the member needs " + neededBytes + " bytes of free disk space to " + purpose
-                + ", and has " + freeBytes
+                + ", but has " + freeBytes
                 + ": free or add " + (neededBytes - freeBytes) + " bytes";
     }
 }

@@ -45,7 +45,8 @@ public final class SaveWatch {
             long growthBytes = sum(SaveSpace::growthBytes);
             watched.forEach(health -> health.checkSpace(freeBytes, growthBytes));
         } catch (IOException failed) {
-            LOGGER.log(Level.DEBUG, "the free disk space is unknown", failed);
+            LOGGER.log(Level.DEBUG,
+                    "failed to read the free disk space, will retry at the next check", failed);
         } finally {
             isChecking.set(false);
         }

@@ -65,7 +65,8 @@ public final class SavedSessions {
         byte[] field = in.readNBytes(Math.max(0, size));
         if (field.length != size) {
             throw new InvalidFilesException(
-                    "a row of sessions has " + field.length + " bytes, not " + size);
+                    "the saved session table is corrupt: a field has " + field.length
+                            + " bytes, expected " + size);
         }
         return Bytes.wrap(field);
     }

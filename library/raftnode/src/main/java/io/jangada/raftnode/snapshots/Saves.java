@@ -107,8 +107,9 @@ public final class Saves {
         try {
             Manifest manifest = sets.readManifest(directory, true);
             if (!sets.isOwn(manifest)) {
-                throw new InvalidFilesException("it belongs to cluster %x, group %d"
-                        .formatted(manifest.clusterId(), manifest.group()));
+                throw new InvalidFilesException(
+                        "it belongs to a different group: cluster %x, group %d"
+                                .formatted(manifest.clusterId(), manifest.group()));
             }
             return StoredSave.of(sets.disk, new SharedSet(sets, directory), manifest,
                     StoredSave.list(sets.disk, directory));
@@ -133,7 +134,8 @@ public final class Saves {
             throw neededBytes <= freeBytes
                     ? full
                     : new DiskFullException("group " + sets.group + ": "
-                            + SaveSpace.shortage("copy its last save to " + target, neededBytes,
+                            + SaveSpace.shortage("copy its last saved state to " + target,
+                                    neededBytes,
                                     freeBytes)
                             + ", or implement DirectoryState.neverChanges");
         } catch (InvalidFilesException | BadSaveException | NoSuchFileException e) {
@@ -143,20 +145,25 @@ public final class Saves {
 
     /* An application that overwrites linked files damages the saves of all members. Its own files are then the last copy, so none loads. */
     private IOException unusable(Path directory, IOException why) {
-        return new IOException("group " + sets.group + " cannot use its last save " + directory
+        return new IOException("group " + sets.group + " cannot use its last saved state "
+                + directory
                 + ": " + explain(why)
                 + (why instanceof InvalidFilesException
-                        ? ". " + SaveHealth.LINK_RULE + "; if yours does, restart no other member"
+                        ? ". " + SaveHealth.LINK_RULE
+                                + "; if yours does, do not restart any other member"
                         : "")
-                + ". If the other members commit writes and their saves are intact, discard the group on this host, and start it with"
-                + " GroupStart.JOIN. Otherwise keep all files, and make the state's own files the first state of a new group. A"
-                + " state in memory has only this save's directory, which lacks the later commands",
+                + ". If the other members commit writes and their saved states are intact, discard the group on"
+                + " this host, and start it with"
+                + " GroupStart.JOIN. Otherwise keep all files, and use the DirectoryState's own files as the"
+                + " initial state of a new group. If your state lives in memory, its only files are in this saved"
+                + " directory, which does not include later commands",
                 why);
     }
 
     /** Says what is wrong with a stored save. */
     static String explain(IOException flaw) {
-        return (flaw instanceof NoSuchFileException ? "it lacks " : "") + flaw.getMessage();
+        return (flaw instanceof NoSuchFileException ? "it is missing the file " : "")
+                + flaw.getMessage();
     }
 
     /** The directory of all sets. */
@@ -207,7 +214,8 @@ public final class Saves {
         /* A host closes without waiting for a long save, and the next one deletes that set. If it starts after this check, it first deletes
          * the draft, and the rename fails. From here on the set stays, also after a failure: the rename may be durable. */
         if (isClosed() || !set.maybeRetain()) {
-            throw new NotSavedException(new InterruptedIOException("the group has stopped"));
+            throw new NotSavedException(new InterruptedIOException(
+                    "the snapshot was cancelled, because the group has stopped"));
         }
         sets.disk.rename(FileSets.draftOf(set.directory()), FileSets.manifestOf(set.directory()));
         sets.disk.syncDirectory(sets.root);

@@ -61,7 +61,7 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
         }
         if (!machine.isPersistent()) {
             throw new IllegalArgumentException("the state machine of group " + group
-                    + " has file snapshots, so isPersistent must return true");
+                    + " returns true from hasFileSnapshots, so isPersistent must return true too");
         }
         return sets(group, TRANSFERS_SUFFIX, random.nextLong(), saves);
     }

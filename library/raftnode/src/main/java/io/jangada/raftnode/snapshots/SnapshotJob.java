@@ -66,7 +66,8 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
         } catch (Exception e) {
             inbox.fail(e);
         } catch (StackOverflowError | LinkageError | AssertionError own) {
-            inbox.fail(new IllegalStateException("the state cannot be written", own));
+            inbox.fail(new IllegalStateException(
+                    "the state machine threw an Error while writing a snapshot", own));
         }
     }
 
@@ -96,7 +97,8 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
     private void log(Exception failure) {
         boolean isStopped = group.isStopped() || failure instanceof InterruptedIOException;
         Level level = isStopped ? Level.DEBUG : group.level(Level.WARNING, "snapshot not written");
-        String text = "snapshot not written group=" + group.id();
+        String text = "snapshot not written" + (isStopped ? "" : ", will retry") + " group="
+                + group.id();
         if (failure.getCause() instanceof BadSaveException refusal) { // Its stack says nothing about the application.
             LOGGER.log(level, text + " reason=\"" + refusal.getMessage() + "\"");
         } else {

@@ -51,8 +51,8 @@ final class SnapshotRoom {
         }
         long freeBytes = store.freeBytes();
         if (neededBytes - receiver.bytes() > freeBytes) {
-            String why = "no room for a snapshot of " + offer.totalBytes() + " bytes: "
-                    + SaveSpace.shortage(isKnown ? "take it" : "receive it", neededBytes,
+            String why = "cannot accept a snapshot of " + offer.totalBytes() + " bytes: "
+                    + SaveSpace.shortage(isKnown ? "install it" : "receive it", neededBytes,
                             freeBytes + receiver.bytes());
             refusal = new Refusal(offer.header().snapshot().index(), why);
             throw new DiskFullException(why);

@@ -199,7 +199,10 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             try {
                 store.deleteBefore(group.id(), index);
             } catch (IOException e) {
-                LOGGER.log(Level.WARNING, "cannot delete old snapshots", e);
+                LOGGER.log(Level.WARNING,
+                        "failed to delete old snapshots, which still use disk space group="
+                                + group.id(),
+                        e);
             }
         });
     }
@@ -313,7 +316,9 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     public CompletableFuture<AppliedState> request() {
         if (applied.index() == 0) {
             return CompletableFuture.failedFuture(
-                    new IllegalStateException("no snapshot: the member has no state yet"));
+                    new IllegalStateException(
+                            "cannot take a snapshot: the member has no state yet; wait until it"
+                                    + " has caught up with the leader"));
         }
         var call = new GroupEvent.TakeSnapshot(new GuardedFuture<>());
         inbox.post(call);
@@ -467,7 +472,10 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             agreement.offered(offer.header().snapshot());
         } catch (IllegalArgumentException | NewerVersionException wrongProgram) {
             inbox.fail(wrongProgram);
-            throw new IOException("this member's program cannot read the snapshot", wrongProgram);
+            throw new IOException(
+                    "this member's version of the application cannot read the leader's snapshot, so"
+                            + " the group stops on this member",
+                    wrongProgram);
         }
         bindings.offered(offer.header().snapshot());
         return incoming.receive(offer);
@@ -482,7 +490,8 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     public ReceivedSnapshot take(EntryId id) {
         ReceivedSnapshot taken = incoming.take(id);
         if (taken == null) {
-            throw new IllegalStateException("no file for the snapshot " + id);
+            throw new IllegalStateException(
+                    "internal error: no received file for the accepted snapshot " + id);
         }
         restore = new Restore(taken, meters.begin(Step.RESTORING, id.index()));
         // The state machine takes a set of files over, so only a stream can be sent on. A directory state sends its save.

@@ -65,7 +65,8 @@ record StreamSnapshot(SnapshotStore store,
             try {
                 raw.close();
             } catch (IOException e) {
-                LOGGER.log(Level.WARNING, "snapshot file not closed", e);
+                LOGGER.log(Level.WARNING,
+                        "failed to close a snapshot file after reading it, continuing", e);
             }
         }
     }

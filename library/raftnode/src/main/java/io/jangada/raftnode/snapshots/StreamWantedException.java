@@ -8,6 +8,6 @@ final class StreamWantedException extends IOException {
     private static final long serialVersionUID = 1;
 
     StreamWantedException() {
-        super("the peer takes no files, and will get the snapshot as a stream");
+        super("the peer takes no files: it does not accept file snapshots, so the snapshot will be sent as a stream instead");
     }
 }

@@ -28,12 +28,14 @@ final class TreeNames {
                 directories.add(item.name());
                 if (item.bytes() != 0) {
                     throw refusal(item.name(),
-                            "a directory cannot have " + item.bytes() + " bytes");
+                            "a directory must have size 0, but the manifest lists " + item.bytes()
+                                    + " bytes");
                 }
             }
         }
         if (directories.isEmpty()) {
-            throw new InvalidFilesException("a snapshot lacks the directory " + FileTree.STATE);
+            throw new InvalidFilesException(
+                    "a snapshot is missing the directory " + FileTree.STATE);
         }
     }
 
@@ -52,17 +54,19 @@ final class TreeNames {
             throw refusal(name, "it is not inside the snapshot's directories");
         }
         if (last.chars().anyMatch(one -> one == '\\' || Character.isISOControl(one))) {
-            throw refusal(name, "use no backslash and no control character");
+            throw refusal(name, "file names must not contain backslashes or control characters");
         }
         try {
             Path unusedPath = Path.of(name);
         } catch (InvalidPathException e) {
-            throw refusal(name, "this system or its locale does not allow it: " + e.getReason());
+            throw refusal(name, "the operating system or its locale does not allow this name: "
+                    + e.getReason());
         }
     }
 
     static InvalidFilesException refusal(String name, String why) {
         return new InvalidFilesException(
-                "a snapshot has the path \"" + name.replaceAll("\\p{Cc}", "?") + "\": " + why);
+                "a snapshot has the invalid path \"" + name.replaceAll("\\p{Cc}", "?") + "\": "
+                        + why);
     }
 }

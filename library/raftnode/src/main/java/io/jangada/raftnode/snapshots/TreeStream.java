@@ -32,25 +32,27 @@ public final class TreeStream {
     public static void writeDirectory(Path directory, OutputStream out) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new NoSuchFileException(directory.toString(), null,
-                    "the first state is not a directory that this process can read");
+                    "the initial state is not a directory that this process can read");
         }
         try {
             Path state = directory.toRealPath();
             List<Manifest.Item> items = Listing.of(state).items(0);
             if (items.size() == 1) {
                 LOGGER.log(Level.WARNING,
-                        "the first state is empty, so the start drops the state's data directory="
+                        "the directory with the initial state is empty, so starting the group will drop any data"
+                                + " that the DirectoryState has directory="
                                 + directory);
             }
             write(new FileTree(FileTree.REAL_DISK, state, items, false).withChecksums(() -> false),
                     out);
             if (!Listing.of(state).items(0).equals(items)) {
-                throw new InvalidFilesException("the first state " + directory
-                        + " has changed while the host read it: stop the program that writes there");
+                throw new InvalidFilesException("the initial state in " + directory
+                        + " changed while the host was reading it: stop the program that writes there");
             }
         } catch (FileSystemException failed) {
             throw new IOException(
-                    "the host cannot copy the first state " + directory + ": " + failed, failed);
+                    "the host cannot copy the initial state from " + directory + ": " + failed,
+                    failed);
         }
     }
 
@@ -77,7 +79,8 @@ public final class TreeStream {
             }
         }
         if (in.read() >= 0) {
-            throw new InvalidFilesException("a snapshot goes on after its last file");
+            throw new InvalidFilesException(
+                    "the snapshot is malformed: it has extra bytes after its last file");
         }
         return tree;
     }
@@ -90,7 +93,7 @@ public final class TreeStream {
             return Manifest.decode(encoded, true);
         } catch (InvalidFilesException | EOFException e) {
             throw new InvalidFilesException(
-                    "the snapshot is not that of a DirectoryStateMachine: " + e);
+                    "the snapshot is corrupt, or was not written by a DirectoryStateMachine: " + e);
         }
     }
 }

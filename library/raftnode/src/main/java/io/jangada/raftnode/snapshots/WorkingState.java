@@ -66,7 +66,7 @@ public final class WorkingState<R> {
         if (saves != null && !saves.sets.root.equals(next.sets.root)) {
             throw new IllegalArgumentException(
                     "this DirectoryStateMachine already saves into " + saves.sets.root
-                            + ": create one for each group and host");
+                            + ": create a separate instance for each group and host");
         }
         saves = next;
     }
@@ -74,8 +74,8 @@ public final class WorkingState<R> {
     public Saves saves() {
         if (saves == null) {
             throw new IllegalStateException(
-                    "no host has found the DirectoryStateMachine: let a state machine around it"
-                            + " forward each call of isPersistent, on the caller's thread");
+                    "the DirectoryStateMachine is not attached to a host: if another state machine wraps it, the"
+                            + " wrapper must delegate every isPersistent call to it, on the calling thread");
         }
         return saves;
     }
@@ -120,9 +120,9 @@ public final class WorkingState<R> {
             state.load(copy.state());
             blankNames = namesIfBlank(copy);
         } catch (Exception own) {
-            throw new IOException("the state machine's load() has failed"
+            throw new IOException("the state machine's load() failed"
                     + (copy.isEmpty()
-                            ? " for an empty directory, which stands for the first state: "
+                            ? " for an empty directory, which it must accept as the empty initial state: "
                             : ": ")
                     + own, own);
         } finally {

@@ -195,7 +195,9 @@ public final class Agreement {
             saved = next;
         } catch (IOException failed) { // The log reports a disk that fails or is full.
             LOGGER.log(Level.DEBUG,
-                    "agreement not saved before the next snapshot group=" + file.group(), failed);
+                    "failed to store the application version that the group uses, will retry at the next"
+                            + " snapshot group=" + file.group(),
+                    failed);
         }
     }
 }

@@ -40,8 +40,9 @@ public record AgreementFile(Disk disk, Path directory, long group) {
         }
         if (all.rewind().getInt() != MAGIC
                 || all.getInt(CONTENT_BYTES) != checksum(all.slice(0, CONTENT_BYTES))) {
-            LOGGER.log(Level.WARNING, "the record of a group's version is damaged, and not used:"
-                    + " the next snapshot replaces it file=" + path());
+            LOGGER.log(Level.WARNING,
+                    "ignoring a corrupt file that records the application version of a group:"
+                            + " the next snapshot replaces it file=" + path());
             return Optional.empty();
         }
         return all.getLong() == group && all.getInt() == Generations.range(at.term())

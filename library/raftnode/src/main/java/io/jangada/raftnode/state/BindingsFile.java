@@ -69,7 +69,7 @@ public final class BindingsFile {
     public BindingsFile(Disk disk, Path directory, WalIdentity owner) throws IOException {
         file = new MirroredFile(disk, directory, NAME, owner, SECTOR_BYTES);
         saved = file.read(Table::read, "this host cannot tell which of its peers were replaced:"
-                + " make sure that no replaced process or disk can return, and move the file away");
+                + " make sure that no replaced process or disk can come back into the cluster, and then move the file away");
         tables = new ConcurrentHashMap<>(saved);
     }
 

@@ -116,7 +116,8 @@ public final class Group {
             effects.add(new GroupEffect.Introduce());
             if (isBacklogFull) {
                 LOGGER.log(level(Level.WARNING, "the state machine lags"),
-                        "the state machine lags, and the log is at its limit on the disk group="
+                        "the state machine lags, and the log is at its limit on the disk: this member acts as if"
+                                + " its disk were full until the state machine catches up group="
                                 + id());
             }
         }

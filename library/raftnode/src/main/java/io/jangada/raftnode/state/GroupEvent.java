@@ -143,7 +143,7 @@ public sealed interface GroupEvent {
         @Override
         public void refuse() {
             result.completeExceptionally(
-                    new IllegalStateException("no snapshot: the group has stopped"));
+                    new IllegalStateException("cannot take a snapshot: the group has stopped"));
         }
     }
 
@@ -153,7 +153,8 @@ public sealed interface GroupEvent {
         @Override
         public void refuse() {
             result.completeExceptionally(
-                    new IllegalStateException("no comparison: the group has stopped"));
+                    new IllegalStateException(
+                            "cannot compare the members' states: the group has stopped"));
         }
     }
 

@@ -67,8 +67,8 @@ public final class Observers {
             try {
                 Interrupts.clearAfter(() -> news.accept(observer));
             } catch (RuntimeException unexpected) {
-                LOGGER.log(group.level(Level.WARNING, "an observer has failed"),
-                        "an observer has failed while it was told that the group has stopped group="
+                LOGGER.log(group.level(Level.WARNING, "a RaftObserver threw an exception"),
+                        "ignoring an exception that a RaftObserver threw while the group was stopping group="
                                 + group.id(),
                         unexpected);
             }

@@ -328,7 +328,9 @@ public final class GroupStorage implements Storage {
             try {
                 memory.compact(index);
             } catch (CompactedException impossible) {
-                throw new InvariantViolation("memory no longer has entry " + index);
+                throw new InvariantViolation(
+                        "cannot evict entry " + index + " from the in-memory log, because it"
+                                + " is already compacted");
             }
             count();
         }

@@ -55,7 +55,7 @@ public record MirroredFile(Disk disk, Path directory, String name, WalIdentity o
                         reader);
             }
         }
-        throw new IOException(path() + " is damaged, so " + ifDamaged);
+        throw new IOException(path() + " is corrupt, so " + ifDamaged);
     }
 
     private <T> Map<Long, T> decode(FieldReader in, Function<FieldReader, T> reader)
@@ -64,15 +64,18 @@ public record MirroredFile(Disk disk, Path directory, String name, WalIdentity o
             int version = in.int32();
             if (version != VERSION) {
                 throw new IOException(path() + " has version " + version
-                        + ", and this release reads version " + VERSION);
+                        + ", but this release reads version " + VERSION
+                        + ": use the release that wrote the file");
             }
             WalIdentity written = new WalIdentity(in.int64(), in.int64());
             if (!written.equals(owner)) {
-                throw new IOException(path() + " belongs to " + written + ", not to " + owner);
+                throw new IOException(path() + " belongs to " + written + ", not to " + owner
+                        + ": check the directory, the cluster ID and the member ID");
             }
             return in.map(Integer.MAX_VALUE, () -> reader.apply(in));
         } catch (MalformedFieldException malformed) {
-            throw new IOException(path() + " has " + malformed.getMessage(), malformed);
+            throw new IOException(path() + " is malformed: it has " + malformed.getMessage(),
+                    malformed);
         }
     }
 
@@ -104,7 +107,8 @@ public record MirroredFile(Disk disk, Path directory, String name, WalIdentity o
 
     private int checked(long bytes) throws IOException {
         if (bytes > BYTES_MAX) {
-            throw new IOException(path() + " takes " + bytes + " bytes, above " + BYTES_MAX);
+            throw new IOException(
+                    path() + " is too large: " + bytes + " bytes, and the limit is " + BYTES_MAX);
         }
         return (int) bytes;
     }

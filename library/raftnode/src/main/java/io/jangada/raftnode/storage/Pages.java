@@ -71,7 +71,8 @@ public final class Pages {
     List<Entry> take(long from, long to, long bytesMax) {
         List<Entry> page = page(from);
         if (page == null) {
-            throw new InvariantViolation("entry " + from + " is not loaded");
+            throw new InvariantViolation(
+                    "entry " + from + " was requested before it was read back from the WAL");
         }
         long first = page.getFirst().index();
         List<Entry> taken = EntrySlices.slice(page, (int) (from - first),

@@ -53,7 +53,8 @@ public final class SlowDisk {
         }
         if (!told) {
             told = true;
-            LOGGER.log(Level.WARNING, "the disk is slow: a force of the log takes millis={0}",
+            LOGGER.log(Level.WARNING,
+                    "the disk is slow: an fsync of the WAL is still running, which delays writes millis={0}",
                     Duration.ofNanos(nanos).toMillis());
             slow.accept(nanos);
         }

@@ -31,7 +31,9 @@ public record WalOpener(Disk disk, Path directory, WalConfig config, WalIdentity
         try {
             return openOnce();
         } catch (WalCorruptException maybe) {
-            LOGGER.log(Level.WARNING, "the log seems damaged, and is read once more", maybe);
+            LOGGER.log(Level.WARNING,
+                    "the WAL seems corrupt, reading it again in case the error was temporary",
+                    maybe);
         }
         try { // The disk may have failed for a moment.
             return openOnce();
@@ -41,8 +43,11 @@ public record WalOpener(Disk disk, Path directory, WalConfig config, WalIdentity
                 throw damaged;
             }
             int count = Wal.setAside(disk, directory);
-            LOGGER.log(Level.ERROR, "the log was damaged and is set aside, the peers repair this"
-                    + " member segments=" + count, damaged);
+            LOGGER.log(Level.ERROR,
+                    "the log was damaged and is set aside: the corrupt WAL files are kept, and the"
+                            + " peers will repair this"
+                            + " member segments=" + count,
+                    damaged);
             return openOnce();
         }
     }

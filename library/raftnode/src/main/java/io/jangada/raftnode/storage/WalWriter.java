@@ -48,9 +48,9 @@ public final class WalWriter {
     private static final Logger LOGGER = Loggers.named("host.WalWriter");
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int CHUNK = 256;
-    private static final String UNREADABLE = "entries of the group cannot be read, so the host keeps"
-            + " all later log files, beyond their limit: check the disk. If the error stays, and the"
-            + " group commits writes while it is stopped here, discard it here, and start it with"
+    private static final String UNREADABLE = "log entries of the group cannot be read, so the host keeps all later"
+            + " WAL files, even beyond the size limit: check the disk. If the error persists, and the other"
+            + " members still commit writes while the group is stopped on this host, discard the group here, and start it with"
             + " GroupStart.JOIN and an empty state. Otherwise keep the files, which may be the last copy";
 
     private sealed interface Job {}
@@ -281,7 +281,8 @@ public final class WalWriter {
         forceNeeded = true;
         drain();
         if (full) {
-            throw new DiskFullException("the log waits for room");
+            throw new DiskFullException(
+                    "the WAL cannot be written, because the disk is full: free or add disk space");
         }
         clients.remove(clientsByGroup.remove(group));
         purge();
@@ -289,7 +290,7 @@ public final class WalWriter {
 
     /** Closes the log, without forcing it. WAL loop. */
     public void close() throws IOException {
-        failure = new IOException("the log is closed");
+        failure = new IOException("the WAL is closed, because the host has shut down");
         publish();
         wal.close();
     }
@@ -336,8 +337,10 @@ public final class WalWriter {
             checkRoom();
         } catch (WalFullException noRoom) {
             if (!full) {
-                LOGGER.log(Level.WARNING, "disk full, nothing is written until there is room: "
-                        + noRoom.getMessage());
+                LOGGER.log(Level.WARNING,
+                        "disk full, nothing is written until there is room: free or add disk"
+                                + " space, and the member resumes automatically: "
+                                + noRoom.getMessage());
             }
             full = true;
             setLow(true);
@@ -471,7 +474,7 @@ public final class WalWriter {
         boolean isLow = wal.isLow();
         if (isLow && !low) {
             LOGGER.log(Level.WARNING,
-                    "disk nearly full, this member refuses proposals until there is room");
+                    "disk nearly full, this member refuses proposals until there is room: free or add disk space");
         }
         setLow(isLow);
         if (isLow && !isRoomCheckDue) { // The leaders may send nothing more that this member would write.

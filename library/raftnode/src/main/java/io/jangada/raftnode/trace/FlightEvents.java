@@ -75,7 +75,7 @@ public final class FlightEvents {
     /** A proposal has a result. */
     @Name("jangada.Proposal")
     @Label("Proposal")
-    @Description("A proposal of this member has ended")
+    @Description("A proposal of this member completed or failed")
     @Category("Jangada")
     @StackTrace(false)
     static final class Proposal extends Event {
@@ -93,7 +93,7 @@ public final class FlightEvents {
     /** The WAL loop has forced the log. */
     @Name("jangada.WalForce")
     @Label("WAL Force")
-    @Description("The write-ahead log was written and forced")
+    @Description("The write-ahead log was written and fsynced")
     @Category("Jangada")
     @StackTrace(false)
     static final class WalForce extends Event {
@@ -133,7 +133,7 @@ public final class FlightEvents {
         long index;
 
         @Label("Installed")
-        @Description("Whether it came from the leader")
+        @Description("Whether the snapshot came from the leader")
         boolean installed;
     }
 }

@@ -46,7 +46,7 @@ public record Instruments(RaftMetrics metrics, Clock clock) {
         try {
             Interrupts.clearAfter(() -> figure.accept(metrics));
         } catch (RuntimeException failed) { // A failure of the metrics must not stop the member.
-            LOGGER.log(Level.WARNING, "the host's metrics failed", failed);
+            LOGGER.log(Level.WARNING, "ignoring an exception from a RaftMetrics callback", failed);
         }
         if (isRecorded()) {
             figure.accept(FlightEvents.METRICS);

@@ -71,7 +71,7 @@ class ValidGenerationsTest {
         }
 
         assertThatIOException().isThrownBy(() -> open(1))
-                .withMessageContaining("above " + MirroredFile.BYTES_MAX);
+                .withMessageContaining("the limit is " + MirroredFile.BYTES_MAX);
     }
 
     @Test

@@ -32,7 +32,7 @@ class FileTreeTest {
         "state/a\nb", "state/\ud800"})
     void noPathLeavesTheDirectory(String name) {
         assertThatThrownBy(() -> unpack(stream(name, FileTree.STATE)))
-                .hasMessageContaining("has the path");
+                .hasMessageContaining("has the invalid path");
         assertThat(disk.operations()).isZero();
     }
 
@@ -43,7 +43,7 @@ class FileTreeTest {
                 .hasMessageContaining("1025 characters; the limit is 1024");
         String[] many = new String[11_000];
         Arrays.fill(many, "n".repeat(1_000));
-        assertThatThrownBy(() -> stream(many)).hasMessageContaining("to 10485760");
+        assertThatThrownBy(() -> stream(many)).hasMessageContaining("and 10485760");
     }
 
     @ParameterizedTest
@@ -56,7 +56,7 @@ class FileTreeTest {
                 true).encode().toByteArray();
 
         assertThatThrownBy(() -> unpack(encoded))
-                .hasMessageContaining("each link must follow its file");
+                .hasMessageContaining("a link must refer to an earlier file");
     }
 
     @Test
@@ -76,10 +76,11 @@ class FileTreeTest {
     @Test
     void otherStreamsAreRefused() throws IOException {
         byte[] flat = new Manifest(0, 0, AppliedState.NONE, List.of()).encode().toByteArray();
-        assertThatThrownBy(() -> unpack(flat)).hasMessageContaining("version 1, not 2");
+        assertThatThrownBy(() -> unpack(flat))
+                .hasMessageContaining("version 1, but this member expects version 2");
         for (byte[] other : List.of(new byte[0], Bytes.utf8("12345").toByteArray(), stream())) {
             assertThatThrownBy(() -> unpack(other))
-                    .hasMessageContaining("not that of a DirectoryStateMachine");
+                    .hasMessageContaining("not written by a DirectoryStateMachine");
         }
     }
 

@@ -77,7 +77,7 @@ class FilesReceiverTest {
                 "65537 files; the limit is 65536");
         assertRefused(content(List.of(empty("a"), empty("a"))), "a twice");
         assertRefused(content(List.of(new Manifest.Item("a", -1, 0))), "has -1 bytes");
-        assertRefused(new byte[]{127, 0, 0, 0}, "outside of 9 to 10485760");
+        assertRefused(new byte[]{127, 0, 0, 0}, "must have between 9 and 10485760");
     }
 
     @Test
@@ -85,7 +85,7 @@ class FilesReceiverTest {
         for (Manifest other : List.of(new Manifest(8, 1, AT, List.of()),
                 new Manifest(7, 2, AT, List.of()),
                 new Manifest(7, 1, AppliedState.NONE, List.of()), new Manifest(7, 1, AT, FILES))) {
-            assertRefused(other.encode().toByteArray(), "but the offer has");
+            assertRefused(other.encode().toByteArray(), "but the sender announced");
         }
     }
 

@@ -10,12 +10,13 @@ final class DeclarationOutputs {
 
     static Output plan(long group, PlannedDeclaration plan) {
         Output output = table(group, plan);
-        output.note("The hosts " + hex(plan.hosts()) + " have no evidence that group " + group
-                + " ever had a leader. If a host is missing here, add it to --hosts.");
-        output.note("The members " + hex(plan.waiting())
-                + " would vote without a repair. If the group has run on their lost disks, it would begin again without its writes.");
+        output.note("Hosts " + hex(plan.hosts()) + " have no evidence that group " + group
+                + " ever had a leader. If a host is missing from this list, add it to --hosts.");
+        output.note("Members " + hex(plan.waiting())
+                + " would start to vote, although their hosts have lost data in the past. If the group had data on"
+                + " the lost disks, it would start again without those writes.");
         output.note(
-                "Nothing has changed yet. Only if you know that the group is new, repeat the command with --confirm "
+                "Nothing has changed yet. If you are certain that the group has never run, run the command again with --confirm "
                         + plan.id());
         return output;
     }
@@ -23,7 +24,8 @@ final class DeclarationOutputs {
     static Output declared(long group, PlannedDeclaration plan) {
         Output output = table(group, plan);
         output.note("Group " + group
-                + " is declared new, and elects a leader once a majority of its founders runs: see jangada groups show "
+                + " is declared new. It will elect a leader once a majority of its initial members is running."
+                + " Check with: jangada groups show "
                 + group);
         return output;
     }

@@ -85,7 +85,7 @@ final class GroupOutputs {
 
     private static String margin(OptionalInt survives) {
         if (survives.isEmpty()) {
-            return "too few hosts answer to tell how many more failures the group survives";
+            return "too few hosts responded to tell how many more failures the group can survive";
         }
         return switch (survives.getAsInt()) {
             case 0 -> "the group survives no further failure";
@@ -145,15 +145,16 @@ final class GroupOutputs {
                     + String.join(",", hex(found.differing())));
         }
         if (!found.missing().isEmpty()) {
-            output.fail("these members are down or too slow, or run another version: "
-                    + String.join(",", hex(found.missing())));
+            output.fail(
+                    "could not compare these members, because they are down, too slow, or run a different version: "
+                            + String.join(",", hex(found.missing())));
         }
         return output;
     }
 
     static Output withWarnings(Output output, GroupSurvey survey) {
         survey.unanswered()
-                .forEach((address, why) -> output.warn("no answer from " + address + ": " + why));
+                .forEach((address, why) -> output.warn("no response from " + address + ": " + why));
         for (long group : survey.groups()) {
             explanations(survey, group, GroupProblem.GENERATIONS_DIFFER)
                     .forEach(why -> output.warn("ALARM for group " + group + ": " + why));

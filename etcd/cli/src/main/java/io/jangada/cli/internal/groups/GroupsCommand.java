@@ -31,7 +31,7 @@ public final class GroupsCommand {
         return options.run(admin -> GroupOutputs.list(admin.list()));
     }
 
-    @Command(name = "show", description = "Show each member's address, lag and last contact, and why it is stuck.", mixinStandardHelpOptions = true)
+    @Command(name = "show", description = "Show each member's address, lag and last contact, and any problems.", mixinStandardHelpOptions = true)
     int show(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group)
             throws IOException, InterruptedException {
@@ -99,7 +99,7 @@ public final class GroupsCommand {
     @Command(name = "snapshot", description = "Take a snapshot and compact the log.", mixinStandardHelpOptions = true)
     int snapshot(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
-            @Option(names = "--member", paramLabel = "ID", description = "Only this member (default: all that run the group).") @Nullable String member)
+            @Option(names = "--member", paramLabel = "ID", description = "Take the snapshot only on this member (default: on all members that run the group).") @Nullable String member)
             throws IOException, InterruptedException {
         return options.run(admin -> {
             GroupSurvey survey = admin.show(group);
@@ -138,8 +138,8 @@ public final class GroupsCommand {
     @Command(name = "recover", description = "Print a disaster recovery plan for a group that has lost quorum. Executes it only with --confirm, which may lose writes.", mixinStandardHelpOptions = true)
     int recover(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
-            @Option(names = "--member", paramLabel = "ID", description = "Survivor to recover from (default: the one with the latest log).") @Nullable String member,
-            @Option(names = "--confirm", paramLabel = "PLAN", description = "Execute this plan, unless it is outdated.") @Nullable String plan)
+            @Option(names = "--member", paramLabel = "ID", description = "Surviving member to recover from (default: the one with the most up-to-date log).") @Nullable String member,
+            @Option(names = "--confirm", paramLabel = "PLAN", description = "Execute the plan with this ID, unless the plan is outdated.") @Nullable String plan)
             throws IOException, InterruptedException {
         Long survivor = member == null ? null : GroupsOptions.id("--member", member);
         if (plan == null) {
@@ -151,16 +151,18 @@ public final class GroupsCommand {
         }
         PlanId confirmed = PlanId.parse(plan);
         if (survivor != null && survivor != confirmed.member()) {
-            throw CommandFailure.error("the plan " + plan + " is not for member " + member);
+            throw CommandFailure.error(
+                    "the plan " + plan + " is not for member " + member + ": omit --member, or"
+                            + " run the command without --confirm to get a plan for that member");
         }
         return options.run(
                 admin -> RecoveryOutputs.recovered(group, confirmed, admin.recover(group, plan)));
     }
 
-    @Command(name = "declare-new", description = "Check with all hosts whether a group that waits with lost-data may be new. Lets its founders vote only with --confirm.", mixinStandardHelpOptions = true)
+    @Command(name = "declare-new", description = "Unblock a new group that reports lost-data and cannot elect a leader. Checks that no host has evidence that the group ever ran, and prints a plan. Executes it only with --confirm.", mixinStandardHelpOptions = true)
     int declareNew(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
-            @Option(names = "--confirm", paramLabel = "PLAN", description = "Confirm that the group has never run, and execute this plan.") @Nullable String plan)
+            @Option(names = "--confirm", paramLabel = "PLAN", description = "Confirm that the group has never run, and execute the plan with this ID.") @Nullable String plan)
             throws IOException, InterruptedException {
         return options.run(admin -> plan == null
                 ? DeclarationOutputs.plan(group, admin.planDeclaration(group))
@@ -177,7 +179,8 @@ public final class GroupsCommand {
                 : GroupsOptions.id("--member", member);
         if (survey.members(group).stream().noneMatch(one -> one.status().memberId() == id)) {
             throw CommandFailure.error("member " + Long.toHexString(id)
-                    + " does not answer, or has not started group " + group);
+                    + " does not respond, or has not started group " + group
+                    + ": check it with jangada groups show " + group);
         }
         return id;
     }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 
 /** The flags that all commands of {@code jangada groups} have. */
 final class GroupsOptions {
-    @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "Client service addresses of some hosts; the rest are discovered.")
+    @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "ClientService addresses of one or more hosts. The command discovers the other hosts.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(names = "--cluster-id", paramLabel = "ID", description = "Hexadecimal cluster ID.")
@@ -41,7 +41,8 @@ final class GroupsOptions {
     private Duration timeout = Duration.ZERO;
 
     @Option(names = {"-w",
-        "--write-out"}, paramLabel = "FORMAT", defaultValue = "table", description = "table or json (default: ${DEFAULT-VALUE}).")
+        "--write-out"}, paramLabel = "FORMAT", defaultValue = "table", description = "Output format: table or json"
+                + " (default: ${DEFAULT-VALUE}).")
     private String format = "";
 
     /** The work of one command. */
@@ -53,13 +54,13 @@ final class GroupsOptions {
     int run(Work work) throws IOException, InterruptedException {
         if (!format.equals("table") && !format.equals("json")) {
             throw CommandFailure
-                    .error("--write-out is " + GoText.quoted(format) + ", not table or json");
+                    .error("--write-out is " + GoText.quoted(format) + ", must be table or json");
         }
         try (RaftClient client = builder().open()) {
             return work.run(client.admin()).print(format.equals("json"));
         } catch (AdminException failed) {
             throw CommandFailure.error(failed.getMessage() + (failed.isInDoubt()
-                    ? " (the call may still have its effect: see jangada groups show)"
+                    ? " (the request may still take effect: check with jangada groups show)"
                     : ""));
         }
     }
@@ -67,10 +68,10 @@ final class GroupsOptions {
     private RaftClient.Builder builder() {
         if (hosts.isEmpty() || clusterId.isEmpty()) {
             throw CommandFailure.error(
-                    "give --hosts and --cluster-id, or set JANGADA_HOSTS and JANGADA_CLUSTER_ID");
+                    "--hosts and --cluster-id are required: pass both, or set JANGADA_HOSTS and JANGADA_CLUSTER_ID");
         }
         if ((certificate == null) != (key == null)) {
-            throw CommandFailure.error("give --cert and --key together");
+            throw CommandFailure.error("--cert and --key must be used together");
         }
         RaftClient.Builder builder = RaftClient.builder(id("--cluster-id", clusterId),
                 hosts.stream().map(GroupsOptions::address).toList()).timeout(timeout);
@@ -88,13 +89,14 @@ final class GroupsOptions {
             return Long.parseUnsignedLong(text, 16);
         } catch (NumberFormatException invalid) {
             throw CommandFailure.error(name + " is " + GoText.quoted(text)
-                    + ", not a hexadecimal ID of up to 16 digits");
+                    + ", must be a hexadecimal ID of up to 16 digits");
         }
     }
 
     static HostPort address(String text) {
         if (!text.matches("[^/\\s,]+:[1-9]\\d{0,4}")) {
-            throw CommandFailure.error("the address " + GoText.quoted(text) + " is not HOST:PORT");
+            throw CommandFailure
+                    .error("the address " + GoText.quoted(text) + " must have the form HOST:PORT");
         }
         return Member.of(1, text).addresses().getFirst();
     }

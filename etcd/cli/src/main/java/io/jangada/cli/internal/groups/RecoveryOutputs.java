@@ -18,24 +18,26 @@ final class RecoveryOutputs {
                 .row(group, member, plan.generation(), plan.commit(), plan.last().term(),
                         plan.last().index(), missing,
                         plan.abandonedGenerations(), plan.id());
-        output.note("Member " + member + " would go on alone, with all writes up to index "
+        output.note("Member " + member
+                + " would continue as the only member, with all writes up to index "
                 + plan.last().index() + " of its log.");
         if (!missing.isEmpty()) {
-            output.note("You would lose all other writes that the members " + missing
+            output.note("You would lose all other writes that the missing members " + missing
                     + " have acknowledged. If they may return, wait for them.");
         }
         output.note(
-                "Nothing has changed yet, and you cannot undo a recovery. To recover, repeat the command with --confirm "
+                "Nothing has changed yet, and you cannot undo a recovery. To recover, run the command again with --confirm "
                         + plan.id());
         if (!plan.abandonedGenerations().isEmpty()) {
             output.warn(
-                    "the group was recovered before: this plan loses all writes of the generations "
+                    "the group was recovered before: this plan loses all writes that were made in the recovered generations "
                             + plan.abandonedGenerations());
         }
         plan.missing().stream().filter(survey.hosts()::containsKey)
                 .forEach(id -> output.warn("the host of the missing member "
                         + Long.toHexString(id)
-                        + " is up: if it has the group's data, start or reconnect the group there first. If it reports a loss, check its volume"));
+                        + " is up: if it has the group's data, start or reconnect the group there first. If it"
+                        + " reports lost-data, check that it started on the right volume"));
         return GroupOutputs.withWarnings(output, survey);
     }
 
@@ -44,12 +46,13 @@ final class RecoveryOutputs {
         Output output = new Output("group", "member", "generation", "serves").row(group, member,
                 plan.generation(), serves);
         output.note(serves
-                ? "Group " + group + " is recovered, and serves on member " + member + "."
+                ? "Group " + group + " is recovered, and is serving requests on member " + member
+                        + "."
                 : "Group " + group
-                        + " is recovered, but does not serve yet. Next, restart the program of member "
+                        + " is recovered, but is not serving requests yet. Next, restart the program of member "
                         + member
-                        + ", or let it start the group. Wait until the group has a leader.");
-        output.note("To bring an old member back, name its host in --hosts too, and then:");
+                        + ", or have that program start the group. Wait until the group has a leader.");
+        output.note("To bring an old member back, add its host to --hosts, and then:");
         output.note(
                 "  1. Save its writes: jangada groups export " + group + " NAME --member MEMBER");
         output.note(

@@ -62,7 +62,10 @@ public record Binding(EntryId at, long logId, long token, boolean owesVote) {
                     .map(hex -> new FieldReader(Bytes.wrap(HexFormat.of().parseHex(hex.host()))))
                     .map(in -> in.map(COUNT_MAX, () -> read(in))).orElse(Map.of());
         } catch (IllegalArgumentException | MalformedFieldException malformed) {
-            throw new IOException("the snapshot's bindings cannot be read", malformed);
+            throw new IOException(
+                    "the snapshot is malformed: cannot decode its record of which log belongs to"
+                            + " each member",
+                    malformed);
         }
     }
 }

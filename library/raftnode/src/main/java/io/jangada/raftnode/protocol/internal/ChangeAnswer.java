@@ -21,7 +21,7 @@ public record ChangeAnswer(long index, ChangeResult result) {
     /** The answer of a host that does not run the group. */
     public static final ChangeAnswer NOT_HERE = new ChangeAnswer(0,
             new ChangeResult.Refused(ChangeRefusal.NOT_LEADER, 0,
-                    "the group has stopped on its leader"));
+                    "the group has stopped on its leader: retry when a new leader is elected"));
 
     private static final ChangeAnswer UNKNOWN = new ChangeAnswer(0,
             new ChangeResult.Unknown(UnknownCause.TIMED_OUT, 0));

@@ -35,14 +35,16 @@ public record ChangeRequest(Verb verb, long leaving, long joining, List<HostPort
         addresses = List.copyOf(addresses);
         if (verb == Verb.REPLACE && leaving == joining) {
             throw new IllegalArgumentException("member " + Long.toHexString(leaving)
-                    + " cannot replace itself: a member that lost its data needs a new id");
+                    + " cannot replace itself: the replacement needs a new member ID");
         }
         if (verb == Verb.MOVE && leaving == joining) {
             throw new IllegalArgumentException(
-                    "member " + Long.toHexString(leaving) + " cannot move to itself");
+                    "member " + Long.toHexString(leaving)
+                            + " cannot move to itself: the destination must have a"
+                            + " different member ID");
         }
         if (joining == 0 && verb != Verb.PROMOTE && verb != Verb.REMOVE) {
-            throw new IllegalArgumentException("member id 0 means nobody");
+            throw new IllegalArgumentException("member id 0 is reserved: use a non-zero ID");
         }
     }
 
@@ -82,7 +84,8 @@ public record ChangeRequest(Verb verb, long leaving, long joining, List<HostPort
                     MemberAddresses.readAddresses(in), Duration.ofNanos(in.int64()),
                     verb.hasAttachment() ? in.sizedBytes() : Bytes.EMPTY);
         } catch (IllegalArgumentException invalid) {
-            throw new MalformedFieldException("an invalid change: " + invalid.getMessage());
+            throw new MalformedFieldException(
+                    "an invalid membership change: " + invalid.getMessage());
         }
     }
 }

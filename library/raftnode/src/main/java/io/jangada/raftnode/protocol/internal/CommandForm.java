@@ -17,12 +17,16 @@ public enum CommandForm {
 
     /** The error for a program that cannot apply the commands of {@code group}, which have this form. */
     public IllegalArgumentException refusal(long group) {
-        return new IllegalArgumentException("group " + group + " has run " + switch (this) {
-            case BARE -> "without sessions: to add them, use SessionStateMachine.addedInVersion";
-            case SESSIONS ->
-                "with sessions from its start: keep its SessionStateMachine, without addedInVersion, and let any wrapper forward isPersistent";
-            case ADDED_SESSIONS ->
-                "with sessions that were added later: keep its SessionStateMachine, with addedInVersion";
-        } + " (according to its log)");
+        return new IllegalArgumentException(
+                "group " + group + " cannot use this state machine, because its log"
+                        + " shows that the group has run " + switch (this) {
+                            case BARE ->
+                                "without sessions: to add them, use SessionStateMachine.addedInVersion";
+                            case SESSIONS ->
+                                "with sessions from its start: keep its SessionStateMachine, without addedInVersion, and let any"
+                                        + " wrapper delegate isPersistent to it";
+                            case ADDED_SESSIONS ->
+                                "with sessions that were added later: keep its SessionStateMachine, with addedInVersion";
+                        });
     }
 }

@@ -42,7 +42,7 @@ public final class ConfChangeEntries {
     public static ConfChange open(Entry entry) {
         return ConfChangeCodec.decode(entry.type(), entry.data())
                 .orElseThrow(() -> new InvariantViolation(
-                        "committed change of membership cannot be read: " + entry.id()));
+                        "cannot decode the committed membership change in entry " + entry.id()));
     }
 
     private static ConfChange withContext(ConfChange change, Bytes context) {

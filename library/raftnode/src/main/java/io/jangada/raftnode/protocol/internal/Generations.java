@@ -86,7 +86,7 @@ public final class Generations {
     /** Names a range for an operator. */
     public static String describe(int range) {
         return "generation " + range / 2
-                + (range % 2 == 0 ? " (begun empty)" : " (begun with a state)");
+                + (range % 2 == 0 ? " (created empty)" : " (created with an initial state)");
     }
 
     private static EntryId start(int range) {
@@ -96,7 +96,7 @@ public final class Generations {
     private static int checked(int generation) {
         if (generation < 0 || generation > MAX) {
             throw new IllegalArgumentException(
-                    "generation is " + generation + ", not from 0 to " + MAX);
+                    "generation is " + generation + ", must be between 0 and " + MAX);
         }
         return generation;
     }

@@ -178,7 +178,8 @@ public sealed interface PeerMessage {
             List<Member> members = MemberAddresses.decode(in.sizedBytes());
             if (members.size() != 1) {
                 throw new MalformedFieldException(
-                        "addresses of " + members.size() + " members, not of 1");
+                        "an address list for " + members.size()
+                                + " members, where exactly 1 was expected");
             }
             return members.getFirst().addresses();
         }

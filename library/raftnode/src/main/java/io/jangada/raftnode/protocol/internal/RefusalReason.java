@@ -34,6 +34,6 @@ public enum RefusalReason {
                 return reason;
             }
         }
-        throw new MalformedFieldException("the unknown reason " + code);
+        throw new MalformedFieldException("an unknown refusal code " + code);
     }
 }

@@ -90,7 +90,8 @@ public final class FieldReader {
     private int count(int max) {
         int count = int32();
         if (count < 0 || count > max) {
-            throw new MalformedFieldException("a count of " + count + ", outside 0 to " + max);
+            throw new MalformedFieldException(
+                    "an element count of " + count + ", which must be between 0 and " + max);
         }
         return count;
     }
@@ -98,7 +99,8 @@ public final class FieldReader {
     private ByteBuffer require(int bytes) {
         if (bytes < 0 || bytes > source.remaining()) {
             throw new MalformedFieldException(
-                    "a field of " + bytes + " bytes, with " + source.remaining() + " left");
+                    "a field of " + bytes + " bytes, but only " + source.remaining()
+                            + " bytes of input remain");
         }
         return source;
     }

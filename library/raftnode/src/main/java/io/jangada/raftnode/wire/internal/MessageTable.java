@@ -46,7 +46,7 @@ public final class MessageTable<M> {
             int tag = kind.tag();
             if (tag < 1 || tag > TAG_MAX || retiredTags.contains(tag) || byTag.containsKey(tag)) {
                 throw new IllegalArgumentException(
-                        "%s has the tag %s, which is taken, retired, or outside 1 to %s"
+                        "message type %s has the tag %s, which is already in use, retired, or outside 1 to %s"
                                 .formatted(kind.type().getSimpleName(), tag, TAG_MAX));
             }
             byTag.put(tag, kind);
@@ -64,7 +64,7 @@ public final class MessageTable<M> {
         Integer tag = tags.get(message.getClass());
         if (tag == null) {
             throw new IllegalArgumentException(
-                    message.getClass().getSimpleName() + " has no row in its table");
+                    message.getClass().getSimpleName() + " is not registered in the MessageTable");
         }
         FieldWriter out = new FieldWriter().int8(tag);
         fields.accept(out);
@@ -81,7 +81,8 @@ public final class MessageTable<M> {
         try {
             return Optional.of(kind(in.int8()).reader().apply(in));
         } catch (MalformedFieldException unreadable) {
-            LOGGER.log(Level.TRACE, "message of a peer ignored: {0}", unreadable.getMessage());
+            LOGGER.log(Level.TRACE, "ignoring a peer message that has {0}",
+                    unreadable.getMessage());
             return Optional.empty();
         }
     }
@@ -89,7 +90,7 @@ public final class MessageTable<M> {
     private Kind<? extends M> kind(int tag) {
         Kind<? extends M> kind = byTag.get(tag);
         if (kind == null) {
-            throw new MalformedFieldException("the unknown tag " + tag);
+            throw new MalformedFieldException("an unknown message tag " + tag);
         }
         return kind;
     }
