@@ -11,6 +11,7 @@ import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.HostedGroup;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.MemoryState;
 import io.jangada.raftnode.MemoryStateMachine;
@@ -174,6 +175,25 @@ class EmbeddingTutorialTest {
             case ProposalResult.Unknown<Integer> unknown ->
                 "may have been applied, or be applied later";
         };
+    }
+
+    @Test
+    void aNewGroupIsDeclaredOnceAndRestartsFromItsStoredConfiguration() throws Exception {
+        List<Member> members = openThree();
+        List<RaftNode<Integer>> nodes = new ArrayList<>();
+        GroupConfig config = GroupConfig.builder(2, GroupStart.NEW, members).build();
+        for (RaftHost host : hosts) {
+            host.declareNew(config.group());
+            nodes.add(host.start(config, new MemoryStateMachine<>(new Stock())));
+        }
+        assertThat(tell(nodes.getFirst().propose(Bytes.utf8("pears 2")).join())).isEqualTo("now 2");
+
+        RaftHost host = hosts.getFirst();
+        host.stop(config.group()).join();
+        for (HostedGroup stored : host.groups()) {
+            host.start(stored.config().build(), new MemoryStateMachine<>(new Stock()));
+        }
+        assertThat(host.status().groups()).isEqualTo(1);
     }
 
     @Test
