@@ -78,7 +78,7 @@ class ArchivesIT {
                     "AWS_ACCESS_KEY_ID=key", "AWS_SECRET_ACCESS_KEY=secret",
                     "HOME=" + folder, home + "/bin/jangada", "backup", "list", "s3://bucket",
                     "--s3-endpoint=" + metrics))
-                    .contains("the server answers HTTP 404");
+                    .contains("the server returned HTTP 404");
             member.stop();
             assertThat(member.log()).doesNotContain("NoClassDefFoundError",
                     "ClassNotFoundException");

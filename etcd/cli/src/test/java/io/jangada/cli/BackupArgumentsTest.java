@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BackupArgumentsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            run @/b --keep 7                     | --keep is "7", not a duration of at least 1s
-            run @/b --accept-loss-before 1d      | --accept-loss-before is "1d", not a time between 1970 and now
-            run @/b --accept-loss-before 2999-01-01T00:00:00Z | not a time between 1970 and now
-            run @/b --keep 3m                    | --keep is 3m, less than --snapshot-interval 6h
+            run @/b --keep 7                     | --keep is "7", but must be a duration of at least 1s
+            run @/b --accept-loss-before 1d      | --accept-loss-before is "1d", but must be a time between 1970 and now
+            run @/b --accept-loss-before 2999-01-01T00:00:00Z | but must be a time between 1970 and now
+            run @/b --keep 3m                    | --keep is 3m, but must be at least --snapshot-interval, which is 6h
             run @/b --max-lag 0                  | --max-lag is "0"
             run @/b --temp-dir @/none            | none is not a directory
             run @/none/b                         | none does not exist
@@ -24,12 +24,12 @@ class BackupArgumentsTest {
             list @/none                          | none does not exist
             verify @                             | has no backup
             restore @ --at noon                  | --at "noon" is neither a revision nor a time
-            restore @ --to-file @                | exists already
+            restore @ --to-file @                | already exists
             restore @ --to-file @/f              | has no backup
             restore @ --to-file @/f --name m1    | --name has no effect with --to-file
             restore @ --bump-revision 5          | --mark-compacted is required
             restore @ --data-dir @/..            | is not empty
-            restore @ --at 10m --initial-cluster a=http://a:1,b=http://b:1 | would be another moment for each member
+            restore @ --at 10m --initial-cluster a=http://a:1,b=http://b:1 | each member would restore a different point in time
             """)
     void isRefused(String arguments, String reason, @TempDir Path folder) {
         Program.Result result = Program.here(Stream.of(("backup " + arguments).split(" ", -1))

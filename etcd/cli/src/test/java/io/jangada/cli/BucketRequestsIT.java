@@ -93,10 +93,10 @@ class BucketRequestsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, <html></html>, not valid S3",
-        "200, <!doctype html>, not valid S3",
-        "200, <ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>, not valid S3",
-        "404, no such page, the server answers HTTP 404",
+    @CsvSource({"200, <html></html>, not send a valid S3 response",
+        "200, <!doctype html>, not send a valid S3 response",
+        "200, <ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>, not send a valid S3 response",
+        "404, no such page, the server returned HTTP 404",
         "307, moved, --s3-region eu-west-3",
         "400, <Error><Code>AuthorizationHeaderMalformed</Code></Error>, --s3-region eu-west-3",
         "400, <Error><Code>InvalidArgument</Code></Error>, InvalidArgument",
@@ -199,7 +199,8 @@ class BucketRequestsIT {
             assertThat(
                     program.start(List.of(Program.path()), List.of("backup", "list", URL)).exits(1))
                     .hasLineCount(1)
-                    .endsWith("AWS_WEB_IDENTITY_TOKEN_FILE gives no credentials: AccessDenied\n");
+                    .endsWith(
+                            "AWS_WEB_IDENTITY_TOKEN_FILE provided no credentials: AccessDenied\n");
             Files.writeString(token, "good-token");
             program.restart();
             program.awaitExit();
@@ -254,24 +255,25 @@ class BucketRequestsIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"s3:/bucket/p | --s3-region= | not a directory or s3://",
-        "S3://key:hidden@bucket | --s3-region= | not a directory or s3://",
+    @CsvSource(delimiter = '|', value = {
+        "s3:/bucket/p | --s3-region= | must be a directory or s3://",
+        "S3://key:hidden@bucket | --s3-region= | must be a directory or s3://",
         "s3:// | --s3-region= | 3 to 255",
         "s3://key:hidden/x@bucket | --s3-region= | \"s3://***@bucket\"",
-        "s3://localhost:9000/bucket | --s3-region= | belongs in --s3-endpoint",
-        "s3://bucket//p | --s3-region= | a prefix has no",
-        "s3://bucket/../p | --s3-region= | a prefix has no",
-        "s3://bucket/p?key=hidden | --s3-region= | a prefix has no",
-        "s3://bucket | --s3-endpoint=localhost:PORT | not http://HOST",
-        "s3://bucket | --s3-endpoint=http://localhost:99999 | not http://HOST",
-        "s3://bucket | --s3-endpoint=http://key:hidden@localhost:PORT | keys belong in",
-        "s3://bucket | --s3-region=eu west | not a region",
+        "s3://localhost:9000/bucket | --s3-region= | use --s3-endpoint",
+        "s3://bucket//p | --s3-region= | the prefix must not contain",
+        "s3://bucket/../p | --s3-region= | the prefix must not contain",
+        "s3://bucket/p?key=hidden | --s3-region= | the prefix must not contain",
+        "s3://bucket | --s3-endpoint=localhost:PORT | must be http://HOST",
+        "s3://bucket | --s3-endpoint=http://localhost:99999 | must be http://HOST",
+        "s3://bucket | --s3-endpoint=http://key:hidden@localhost:PORT | must not contain credentials",
+        "s3://bucket | --s3-region=eu west | must be a region",
         "s3://bucket | --s3-cacert=missing.pem | cannot read --s3-cacert missing.pem",
-        "s3://bucket | --s3-cacert=pom.xml | not a file of PEM",
-        "s3://bucket | --s3-cacert=/dev/null | an empty file",
-        "s3://bucket | --s3-addressing-style=host | not path, virtual or auto",
-        "s3://bucket | --s3-sse=kms | not AES256, aws:kms",
-        "s3://bucket | --s3-kms-key-id=my key | not the ID, ARN or alias",
+        "s3://bucket | --s3-cacert=pom.xml | must be a file of PEM",
+        "s3://bucket | --s3-cacert=/dev/null | file is empty",
+        "s3://bucket | --s3-addressing-style=host | must be path, virtual or auto",
+        "s3://bucket | --s3-sse=kms | must be AES256, aws:kms",
+        "s3://bucket | --s3-kms-key-id=my key | must be the ID, ARN or alias",
         "s3://bucket--use1-az4--x-s3 | --s3-region= | a directory bucket",
         "bucket/p | --s3-region= | but DEST is the directory"})
     void typoGetsOneLineWithoutSecrets(String dest, String flag, String words) {

@@ -68,7 +68,7 @@ class SnapshotSaveIT {
                     .doesNotContain("Warning");
             assertThat(status(file).keys()).isEqualTo(1);
             assertThat(save(0, stale.endpoint())).contains("Warning: ",
-                    "may lack acknowledged writes");
+                    "may be missing acknowledged writes");
             assertThat(status(file).keys()).isZero();
         }
     }

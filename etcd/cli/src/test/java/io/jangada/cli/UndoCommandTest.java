@@ -183,7 +183,7 @@ class UndoCommandTest {
         });
 
         assertThatThrownBy(() -> racing.undoWhile(scene.deleteAll(), Undo.Changed.KEEP, folder,
-                () -> isArmed.compareAndSet(false, true))).hasMessageContaining("revived 1 key");
+                () -> isArmed.compareAndSet(false, true))).hasMessageContaining("restored 1 key");
         assertThat(racing.lines)
                 .contains("  put back, but a client had just written and deleted it: \"/a/0\"");
     }
@@ -198,7 +198,7 @@ class UndoCommandTest {
         String choice = "revision 6 deleted 4 keys: \"/a/0\", \"/a/1\", \"/a/2\", ...\n  undo it and all later ones with: --at 5\n";
 
         assertThat(scene.undo(0)).contains(choice);
-        assertThat(scene.undo(1, "--at=10m", "--yes")).contains("has no times", choice);
+        assertThat(scene.undo(1, "--at=10m", "--yes")).contains("has no timestamps", choice);
         assertThat(scene.undo(1, "--at=4", "--yes")).contains("compacted revision 4", choice);
         assertThat(scene.undo(1, "--at=6", "--yes")).contains("itself a deletion", "--at 5");
         assertThat(scene.undo(1, "--at=7", "--yes")).contains("nothing to undo", choice);

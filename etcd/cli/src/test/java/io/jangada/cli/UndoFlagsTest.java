@@ -22,7 +22,7 @@ class UndoFlagsTest {
         "--chain=1,        --chain needs --backup",
         "--at=0,           neither a revision nor a time",
         "--at=5 --limit=1, no effect with --at",
-        "--limit=100001,   not 1 to 100000"})
+        "--limit=100001,   between 1 and 100000"})
     void refusesWrongFlagsBeforeItConnects(String flags, String reason) throws IOException {
         Program.Result result = Program.here(
                 ("undo k --endpoints=" + MemberUrls.free("m").endpoint() + " " + flags).split(" "));

@@ -69,7 +69,7 @@ class UndoFromBackupTest {
         }
         try (ServerHere other = new ServerHere(folder.resolve("other"),
                 "--initial-cluster-token=other")) {
-            assertNeedsChain(other, backup, "no chain of this cluster");
+            assertNeedsChain(other, backup, "no backup with this cluster's ID");
         }
     }
 

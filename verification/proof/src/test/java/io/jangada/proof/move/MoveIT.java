@@ -202,9 +202,9 @@ class MoveIT {
         assertThatThrownBy(jangada::revision)
                 .hasMessageContaining("a snapshot is filling this standby");
         assertThat(sites.migrate("switch", etcd, jangada, "--wait=1ms", PATIENT_DIAL).exits(1))
-                .contains("not filled yet");
+                .contains("still loading the source's snapshot");
         assertThat(sites.migrate("switch", etcd, jangada, "--without-source").exits(1))
-                .contains("a snapshot is filling", "this one answers");
+                .contains("still loading a snapshot", "the source responds");
         assertThat(etcd.delete("large1", "large3").getDeleted()).isEqualTo(22);
         etcd.compact(etcd.put("during the interrupted fill", 0));
         jangada.members().getFirst().restart("--max-request-bytes=200000");
@@ -217,7 +217,7 @@ class MoveIT {
         awaitLogIn(etcd.withUsers(), jangada, follow, "second");
         awaitLogIn(etcd, jangada, follow, "third");
         assertThat(sites.migrate("check", etcd, jangada, "--user=app:third", PATIENT_DIAL).exits(1))
-                .contains("at the source", "needs the role root");
+                .contains("at the source", "needs the root role");
     }
 
     private static void fillsTheGapOfTooManyOperations(Site etcd, Site jangada,
@@ -260,7 +260,7 @@ class MoveIT {
                 .startsWith("3.4.")) {
             changePassword(jangada, "fourth");
             assertThat(follow.exits(1))
-                    .contains("etcd 3.4 cannot take the new password of user \"app\"");
+                    .contains("cannot copy the new password of user \"app\"");
         } else {
             awaitLogIn(jangada, etcd, follow, "fourth");
         }
@@ -303,7 +303,7 @@ class MoveIT {
         Site.await(() -> "the lease to run out", () -> hasRunOut(etcd, 9));
 
         try (LoggedProcess follow = sites.migrate("follow", jangada, etcd, "--dest-unguarded")
-                .says("restart its leader")) {
+                .says("restart the target's leader")) {
             do {
                 etcd.members().getFirst().restart();
                 etcd.awaitMembers();
@@ -345,7 +345,8 @@ class MoveIT {
         })) {
             String endpoint = "https://127.0.0.1:" + proxy.port();
             assertThat(sites.migrate("switch", jangada, endpoint, "--max-pause=1s", "--wait=3m")
-                    .exits(1)).contains("the source is open again: the pause has exceeded 1s");
+                    .exits(1)).contains(
+                            "the source is open again: the write pause exceeded --max-pause of 1s");
         }
         assertThat(isFenced(jangada)).isFalse();
     }
@@ -369,7 +370,7 @@ class MoveIT {
         etcd.maintenance().alarm(AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE)
                 .setAlarm(AlarmType.NOSPACE).setMemberID(7).build());
         assertThat(sites.migrate("check", etcd, jangada, "--sample=100ms", PATIENT_DIAL).exits(1))
-                .contains("DIVERGED", "the source has NOSPACE on member 7");
+                .contains("DIVERGED", "the source has a NOSPACE alarm on member 7");
     }
 
     @Test
@@ -391,7 +392,7 @@ class MoveIT {
         sites.migrate("switch", first, second, PATIENT).exits(0);
         follow.exits(0);
         assertThat(sites.migrate("switch", first, second, "--abort").exits(1))
-                .contains("has been decided");
+                .contains("has committed");
         refuses(first, "this cluster is a standby");
         second.put("c", 0);
         follow = sites.migrate("follow", second, first);

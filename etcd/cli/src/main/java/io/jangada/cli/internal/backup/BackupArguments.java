@@ -19,7 +19,7 @@ final class BackupArguments {
     @Parameters(paramLabel = "DEST", description = DestinationOptions.DEST)
     private String dest = "";
 
-    @Option(names = "--chain", paramLabel = "N", description = "Use only this chain.")
+    @Option(names = "--chain", paramLabel = "N", description = "Use only chain N. A chain is one unbroken history in the backup; \"backup list\" shows the numbers.")
     private long chain;
 
     @Mixin

@@ -18,7 +18,8 @@ final class BackupListCommand implements Callable<Integer> {
     private BackupArguments backup = new BackupArguments();
 
     @Option(names = {"-w",
-        "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", description = "simple or json (default: ${DEFAULT-VALUE}).")
+        "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", description = "Output format: simple or"
+                + " json (default: ${DEFAULT-VALUE}).")
     private String format = "simple";
 
     @Override

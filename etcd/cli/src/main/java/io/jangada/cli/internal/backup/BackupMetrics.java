@@ -20,22 +20,29 @@ final class BackupMetrics {
                 () -> status.restorable().getTimeMillis());
         gauge("restorable_revision", "Latest restorable revision.",
                 () -> (double) status.restorable().getRevision());
-        gauge("restorable_chain", "Chain that holds the latest restorable revision.",
+        gauge("restorable_chain",
+                "Number of the backup chain (one unbroken history) that holds the latest restorable revision.",
                 () -> (double) status.restorable().getChain());
-        seconds("segment_timestamp", "The time of the newest stored segment; 0 if none is known.",
+        seconds("segment_timestamp",
+                "The time of the newest stored segment (file of revisions); 0 if none is known.",
                 () -> status.lastSegment().getTimeMillis());
         seconds("snapshot_timestamp", "The time of the newest snapshot; 0 if none is known.",
                 status::snapshotMillis);
         seconds("oldest_restorable_timestamp", "Oldest restorable time; 0 if unknown.",
                 status::oldestMillis);
-        gauge("incomplete_chains", "Chains that lack history which has not expired.",
+        gauge("incomplete_chains",
+                "Backup chains that are missing history within the retention period.",
                 () -> (double) status.incompleteChainCount());
         seconds("keep", "The retention period that applies; 0 if unknown.", status::keepMillis);
         seconds("max_lag", "The value of --max-lag.", settings.lagMax()::toMillis);
         seconds("snapshot_interval", "The value of --snapshot-interval.",
                 settings.snapshotInterval()::toMillis);
-        counter("failures", "Failures of the cluster or the destination.", status::failureCount);
-        counter("gaps", "Chains that this process could not continue.", status::gapCount);
+        counter("failures",
+                "Errors in reading from the cluster or in using the backup destination.",
+                status::failureCount);
+        counter("gaps",
+                "Times that this process could not continue the stored history, and started a new backup chain.",
+                status::gapCount);
     }
 
     /** Thread-safe. */

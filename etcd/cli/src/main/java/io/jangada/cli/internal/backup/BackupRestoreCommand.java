@@ -30,7 +30,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Mixin
     private BackupArguments backup = new BackupArguments();
 
-    @Option(names = "--at", paramLabel = "TIME|REVISION", defaultValue = "latest", description = "A revision, a time such as 10m, 14:05 or 2026-03-01T13:05:30Z, or latest (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--at", paramLabel = "TIME|REVISION", defaultValue = "latest", description = "The point to restore: a revision, a time such as 10m, 14:05 or 2026-03-01T13:05:30Z, or latest (default: ${DEFAULT-VALUE}).")
     private String at = "";
 
     @Option(names = "--to-file", paramLabel = "FILE", description = "Only write a snapshot file, which Jangada or etcd can restore.")
@@ -67,8 +67,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
         }
         if (member.hasPeers() && moment instanceof Moment.AtTime time && time.isRelative()) {
             throw CommandFailure.badArguments("--at " + GoText.quoted(at)
-                    + " would be another moment for each member: use --at "
-                    + backup.moments().text(moment) + " for all");
+                    + " is relative, so each member would restore a different point in time: use --at "
+                    + backup.moments().text(moment) + " for all members");
         }
         member.check();
         try (PartialFiles files = PartialFiles.in(tempDir.path())) {
@@ -84,11 +84,12 @@ final class BackupRestoreCommand implements Callable<Integer> {
         for (OptionSpec ofMember : CommandSpec.forAnnotatedObject(new RestoreOptions()).options()) {
             if (spec.commandLine().getParseResult().hasMatchedOption(ofMember.longestName())) {
                 throw CommandFailure.badArguments(ofMember.longestName()
-                        + " has no effect with --to-file: give it to \"snapshot restore\"");
+                        + " has no effect with --to-file: pass it to \"snapshot restore\" when you restore the file");
             }
         }
         if (Files.exists(file)) {
-            throw CommandFailure.badArguments("--to-file " + file + " exists already");
+            throw CommandFailure.badArguments(
+                    "--to-file " + file + " already exists: choose a different file name");
         }
         if (!Files.isDirectory(file.toAbsolutePath().resolveSibling(""))) {
             throw CommandFailure

@@ -31,13 +31,13 @@ final class BackupRunCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DEST", description = DestinationOptions.DEST)
     private String dest = "";
 
-    @Option(names = "--max-lag", paramLabel = "DURATION", defaultValue = "10s", description = "Maximum backup lag (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--max-lag", paramLabel = "DURATION", defaultValue = "10s", description = "Maximum time before a write is stored in the backup (default: ${DEFAULT-VALUE}).")
     private String lagMax = "";
 
     @Option(names = "--snapshot-interval", paramLabel = "DURATION", defaultValue = "6h", description = "Interval between full snapshots (default: ${DEFAULT-VALUE}).")
     private String snapshotInterval = "";
 
-    @Option(names = "--keep", paramLabel = "DURATION", description = "Retention period (default: the period that DEST records, or 7d).")
+    @Option(names = "--keep", paramLabel = "DURATION", description = "How long to keep history (default: the period stored in DEST by an earlier run, or 7d).")
     private @Nullable String keep;
 
     @Option(names = "--accept-loss-before", paramLabel = "TIME", description = "Stop reporting history that is missing before this RFC 3339 time. Deletes nothing.")
@@ -64,7 +64,8 @@ final class BackupRunCommand implements Callable<Integer> {
         if (settings.keep().filter(period -> period.compareTo(settings.snapshotInterval()) < 0)
                 .isPresent()) { // "--keep 3m" may be meant as months.
             throw CommandFailure.badArguments(
-                    "--keep is " + keep + ", less than --snapshot-interval " + snapshotInterval);
+                    "--keep is " + keep + ", but must be at least --snapshot-interval, which is "
+                            + snapshotInterval);
         }
         return source.run((client, ignored) -> {
             try (Destination destination = options.create(dest)) {
@@ -79,7 +80,7 @@ final class BackupRunCommand implements Callable<Integer> {
         return Moments.duration(text).filter(value -> value.compareTo(DURATION_MIN) >= 0)
                 .orElseThrow(() -> CommandFailure
                         .badArguments(flag + " is " + GoText.quoted(text)
-                                + ", not a duration of at least 1s, such as 90s, 6h or 7d"));
+                                + ", but must be a duration of at least 1s, such as 90s, 6h or 7d"));
     }
 
     /* A relative or future time would also hide later losses, if it stayed in a service's configuration. */
@@ -97,7 +98,7 @@ final class BackupRunCommand implements Callable<Integer> {
 
     private CommandFailure badAcceptedLoss() {
         return CommandFailure.badArguments("--accept-loss-before is " + GoText.quoted(acceptedLoss)
-                + ", not a time between 1970 and now, such as 2026-03-01T13:05:30Z");
+                + ", but must be a time between 1970 and now, such as 2026-03-01T13:05:30Z");
     }
 
     private void run(Backup backup, BackupSettings settings) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command
 public final class DestinationOptions {
     /** For the help. */
-    public static final String DEST = "A directory, or s3://BUCKET/PREFIX.";
+    public static final String DEST = "The backup's location: a directory, or s3://BUCKET/PREFIX.";
 
     @Option(names = "--s3-endpoint", paramLabel = "URL", description = "S3 endpoint (default: AWS_ENDPOINT_URL, or AWS).")
     private String endpoint = "";
@@ -27,9 +27,9 @@ public final class DestinationOptions {
     private String region = "";
     @Option(names = "--s3-cacert", paramLabel = "FILE", description = "CA file for S3 and STS (default: AWS_CA_BUNDLE, or the JDK's CAs).")
     private String caFile = "";
-    @Option(names = "--s3-addressing-style", paramLabel = "STYLE", description = "path (HOST/BUCKET), virtual (BUCKET.HOST), or auto (default: virtual for AWS, path for other endpoints).")
+    @Option(names = "--s3-addressing-style", paramLabel = "STYLE", description = "How URLs name the bucket: path (HOST/BUCKET), virtual (BUCKET.HOST), or auto (default: virtual for AWS, path for other endpoints).")
     private String addressingStyle = "";
-    @Option(names = "--s3-sse", paramLabel = "ALGORITHM", description = "Server-side encryption of new files: AES256, aws:kms or aws:kms:dsse (default: the bucket's).")
+    @Option(names = "--s3-sse", paramLabel = "ALGORITHM", description = "Server-side encryption of new files: AES256, aws:kms or aws:kms:dsse (default: the bucket's setting).")
     private String encryption = "";
     @Option(names = "--s3-kms-key-id", paramLabel = "KEY", description = "KMS key for new files: an ID, ARN or alias. Implies --s3-sse aws:kms.")
     private String kmsKeyId = "";
@@ -65,7 +65,7 @@ public final class DestinationOptions {
         if (dest.isBlank() || dest.matches("(?s)\\w{2,}(:|//).*")) {
             throw CommandFailure.badArguments(
                     "DEST is " + S3Address.quoted(dest)
-                            + ", not a directory or s3://BUCKET/PREFIX");
+                            + ", but must be a directory or s3://BUCKET/PREFIX");
         }
         if (!(endpoint + region + caFile + addressingStyle + encryption + kmsKeyId).isEmpty()) {
             throw CommandFailure.badArguments(

@@ -53,7 +53,7 @@ final class MetricsPort implements AutoCloseable {
 
     private static CommandFailure invalid(String address) {
         return CommandFailure.badArguments(FLAG + " is " + GoText.quoted(address)
-                + ", not HOST:PORT with a port from 1 to 65535, such as 127.0.0.1:2382");
+                + ", but must be HOST:PORT with a port from 1 to 65535, such as 127.0.0.1:2382");
     }
 
     private static void respond(HttpExchange exchange, PrometheusRegistry registry)

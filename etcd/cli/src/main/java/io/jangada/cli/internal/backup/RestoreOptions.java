@@ -45,7 +45,7 @@ public final class RestoreOptions {
     @Option(names = "--initial-advertise-peer-urls", defaultValue = "http://localhost:2380", description = "Peer URLs to advertise (default: ${DEFAULT-VALUE}).")
     private String initialAdvertisePeerUrls = "";
 
-    @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "0", description = "Skip N revisions, for clients that are ahead of the snapshot. Requires --mark-compacted (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "0", description = "Raise the restored revision by N, so that it does not go backwards for clients that saw later writes. Requires --mark-compacted (default: ${DEFAULT-VALUE}).")
     private long bumpRevision;
 
     @Option(names = "--mark-compacted", description = "Mark all earlier revisions as compacted, which cancels watches on them. Requires --bump-revision.")
@@ -92,8 +92,9 @@ public final class RestoreOptions {
         try (FileChannel snapshot = FileChannel.open(file)) {
             if (new SnapshotContent(snapshot, snapshot.size()).isClosedByAMove()) {
                 StandardError.say(
-                        "Warning: jangada migrate had closed this cluster, because another one took the writes."
-                                + " If that one is lost, start the members, and open them:"
+                        "Warning: jangada migrate had blocked writes on this cluster when the snapshot was taken,"
+                                + " because a different cluster was serving them. If that cluster is permanently"
+                                + " lost, start the restored members, and enable writes with:"
                                 + " jangada migrate switch --without-source --endpoints LOST --dest-endpoints RESTORED");
             }
         }

@@ -16,13 +16,13 @@ public final class MigrateFollowCommand implements Callable<Integer> {
     @Mixin
     private MoveOptions options = new MoveOptions();
 
-    @Option(names = "--hash-interval", paramLabel = "DURATION", defaultValue = "5m", converter = GoDurationConverter.class, description = "Interval between hash comparisons (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--hash-interval", paramLabel = "DURATION", defaultValue = "5m", converter = GoDurationConverter.class, description = "How often to compare the data hashes of source and target (default: ${DEFAULT-VALUE}).")
     private Duration hashInterval = Duration.ZERO;
 
-    @Option(names = "--dest-unguarded", description = "Accept an etcd without users as the target. It cannot refuse other writers, so keep all clients away.")
+    @Option(names = "--dest-unguarded", description = "Allow an etcd target without authentication. Nothing can block client writes there, so keep all clients away from it.")
     private boolean mayBeUnguarded;
 
-    @Option(names = "--trust-revision", paramLabel = "N", description = "Follow without verification if the target is at revision N. If the source was restored, the target loses the later writes.")
+    @Option(names = "--trust-revision", paramLabel = "N", description = "Replicate even if the two histories cannot be compared, provided that the target is at revision N. If the source was restored from a backup, the target loses the writes made after that backup.")
     private long trustedRevision;
 
     @Override

@@ -16,18 +16,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** See {@link Switch}. */
-@Command(name = "switch", description = "Stop writes on the source, compare both clusters, and open the target. Requires a running \"migrate follow\". If interrupted, run it again.", mixinStandardHelpOptions = true)
+@Command(name = "switch", description = "Stop writes on the source, compare both clusters, and enable writes on the target. Requires a running \"migrate follow\". If interrupted, run it again.", mixinStandardHelpOptions = true)
 public final class MigrateSwitchCommand implements Callable<Integer> {
     @Mixin
     private MoveOptions options = new MoveOptions();
 
-    @Option(names = "--max-pause", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, description = "Reopen the source if the comparison takes longer (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--max-pause", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, description = "Time limit for the final comparison, during which writes are blocked. If it is exceeded, the switch is cancelled and the source accepts writes again (default: ${DEFAULT-VALUE}).")
     private Duration pauseMax = Duration.ZERO;
 
     @Option(names = "--wait", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "Timeout for the target to catch up, or for a cluster to respond (default: ${DEFAULT-VALUE}).")
     private Duration patience = Duration.ZERO;
 
-    @Option(names = "--abort", description = "Only reopen the source after an interrupted switch.")
+    @Option(names = "--abort", description = "Cancel an interrupted switch, so that the source accepts writes again.")
     private boolean aborts;
 
     @Option(names = "--without-source", description = "Fail over from a permanently lost source. You lose the writes that the target has not received.")
@@ -44,10 +44,12 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
         MoveOptions.requirePositive("--max-pause", pauseMax);
         MoveOptions.requirePositive("--wait", patience);
         if (aborts && isSourceLost) {
-            throw CommandFailure.badArguments("--abort and --without-source exclude each other");
+            throw CommandFailure
+                    .badArguments("--abort and --without-source cannot be used together");
         }
         if (isForced && (aborts || isSourceLost)) {
-            throw CommandFailure.badArguments("--force excludes --abort and --without-source");
+            throw CommandFailure
+                    .badArguments("--force cannot be used with --abort or --without-source");
         }
         // A default or a variable may name any cluster, even the target.
         boolean namesSource = Objects.requireNonNull(spec).commandLine().getParseResult()

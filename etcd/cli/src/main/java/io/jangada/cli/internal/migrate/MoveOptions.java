@@ -27,7 +27,7 @@ final class MoveOptions {
     @Mixin
     private Destination target = new Destination();
 
-    @Option(names = "--temp-dir", paramLabel = "DIRECTORY", defaultValue = "${sys:java.io.tmpdir}", description = "Needs free space for one snapshot and queued events (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--temp-dir", paramLabel = "DIRECTORY", defaultValue = "${sys:java.io.tmpdir}", description = "Directory for temporary files. Needs free space for one snapshot and queued events (default: ${DEFAULT-VALUE}).")
     private Path tempDir = Path.of("");
 
     /** Runs {@code work}, and returns exit code 0. */
@@ -35,10 +35,11 @@ final class MoveOptions {
         List<String> members = endpoints.stream().map(String::strip).filter(one -> !one.isEmpty())
                 .toList();
         if (members.isEmpty()) {
-            throw CommandFailure.badArguments("--dest-endpoints names no member");
+            throw CommandFailure.badArguments(
+                    "--dest-endpoints is empty: list the client URLs of the target's members");
         }
         if (!Files.isDirectory(tempDir)) {
-            throw CommandFailure.badArguments("--temp-dir " + tempDir + " is no directory");
+            throw CommandFailure.badArguments("--temp-dir " + tempDir + " is not a directory");
         }
         return source.run((from, ignored) -> {
             try (EtcdClient to = target.connectToCopy(from, members)) {
@@ -51,7 +52,8 @@ final class MoveOptions {
     static void requirePositive(String flag, Duration value) {
         if (!value.isPositive()) {
             throw CommandFailure.badArguments(
-                    flag + " is " + GoText.duration(value.toNanos()) + ", not more than 0s");
+                    flag + " is " + GoText.duration(value.toNanos())
+                            + ", but must be greater than 0s");
         }
     }
 }

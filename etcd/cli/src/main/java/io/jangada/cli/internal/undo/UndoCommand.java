@@ -33,23 +33,23 @@ import picocli.CommandLine.Parameters;
 public final class UndoCommand implements Callable<Integer> {
     private static final int LISTED_MAX = 100_000;
 
-    @Parameters(paramLabel = "KEY", description = "Key or prefix.")
+    @Parameters(paramLabel = "KEY", description = "The key or prefix to restore.")
     private String key = "";
 
-    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
+    @Option(names = "--prefix", description = "Select all keys with the prefix KEY.")
     private boolean isPrefix;
 
-    @Option(names = "--kubernetes-namespace", paramLabel = "NAME", description = "This namespace and its objects. KEY is the API server's --etcd-prefix, usually /registry.")
+    @Option(names = "--kubernetes-namespace", paramLabel = "NAME", description = "Select this Kubernetes namespace and its objects. KEY is the API server's --etcd-prefix, usually /registry.")
     private @Nullable String namespaceName;
 
-    @Option(names = "--at", paramLabel = "TIME|REVISION", description = "A revision before the deletion or, with --backup, a time such as 10m or 14:05.")
+    @Option(names = "--at", paramLabel = "TIME|REVISION", description = "The point to restore the keys from: a revision before the deletion or, with --backup, a time such as 10m or 14:05.")
     private @Nullable String at;
 
     @Option(names = "--backup", paramLabel = "DEST", description = "Read history from this backup. "
             + DestinationOptions.DEST)
     private @Nullable String backup;
 
-    @Option(names = "--chain", paramLabel = "N", description = "Use this backup chain, even if its cluster or history differs.")
+    @Option(names = "--chain", paramLabel = "N", description = "Use chain N from \"backup list\", even if it may have been recorded from a different cluster or history.")
     private long chain;
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
@@ -61,7 +61,7 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--ignore-history", description = "Restore each missing key without checking whether it was written again after its deletion.")
     private boolean ignoresHistory;
 
-    @Option(names = "--allow-gaps", description = "Write the plan even if some revisions since --at are unknown.")
+    @Option(names = "--allow-gaps", description = "Restore the keys even if some revisions since --at cannot be checked for later writes.")
     private boolean allowsGaps;
 
     @Option(names = "--assume-active", description = "Confirm that an encrypted Namespace was not yet terminating at --at.")
@@ -143,7 +143,8 @@ public final class UndoCommand implements Callable<Integer> {
         }
         if (listedMax < 1 || listedMax > LISTED_MAX) {
             throw CommandFailure
-                    .badArguments("--limit is " + listedMax + ", not 1 to " + LISTED_MAX);
+                    .badArguments("--limit is " + listedMax + ", but must be between 1 and "
+                            + LISTED_MAX);
         }
     }
 

@@ -81,6 +81,6 @@ class MetricsPortTest {
     void anInvalidAddressIsRefusedByName(String invalid) {
         assertThatThrownBy(() -> new MetricsPort(invalid, registry))
                 .isInstanceOf(CommandFailure.class)
-                .hasMessageContaining("\"" + invalid + "\", not HOST:PORT");
+                .hasMessageContaining("\"" + invalid + "\", but must be HOST:PORT");
     }
 }

@@ -45,7 +45,7 @@ class BackupOutagesIT extends BackupScenario {
         site.clock.step(Duration.ofMillis(2));
         backUp();
         assertThatThrownBy(() -> site.restore(down, 0))
-                .hasMessageContainingAll("did not follow the cluster from 2030-", "--at 2 ");
+                .hasMessageContainingAll("was not receiving changes from 2030-", "--at 2 ");
     }
 
     @Test
@@ -58,7 +58,7 @@ class BackupOutagesIT extends BackupScenario {
             putAndAwaitArrival();
             member.stop();
         }
-        site.awaitLine("trying again: no member of the source answers");
+        site.awaitLine("trying again: no member of the source responds");
         assertThat(site.latest()).isEqualTo(source.state());
     }
 

@@ -42,7 +42,8 @@ record RandomUndo(OneMember member, BackupSite site, RandomWrites writes, Splitt
 
         site.note(result.output);
         boolean mayRefuse = usesBackup && !isBackedUp.test(revision);
-        if (mayRefuse && result.hasFailed && !result.output.contains("not all keys are back")) {
+        if (mayRefuse && result.hasFailed
+                && !result.output.contains("not all keys were restored")) {
             writes.source().expectPuts(List.of());
             return;
         }

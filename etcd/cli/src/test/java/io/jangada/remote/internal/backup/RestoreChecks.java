@@ -208,7 +208,7 @@ final class RestoreChecks {
     }
 
     private boolean isExcused(String refusal, Report since) {
-        if (refusal.contains("did not follow")) {
+        if (refusal.contains("was not receiving changes")) {
             return breakCount() > since.breakCount || since.ageMillis() > PAUSE_MILLIS
                     || site.linesWith("fault: SECOND_COMMAND") > 0;
         }

@@ -87,7 +87,7 @@ class UpkeepIT extends BackupScenario {
             assertThat(Duration.ofMillis(command.job.status().keepMillis())).hasHours(100);
             command.job.history().stoodBy();
             command.round(Optional.empty());
-            assertThat(site.linesWith("never shortens")).isOne();
+            assertThat(site.linesWith("does not shorten")).isOne();
             command.write(8, HOUR);
         }
         assertThat(site.linesWith("changing the retention")).isZero();

@@ -205,7 +205,7 @@ final class ErringOperator implements AutoCloseable {
     }
 
     private void assertIsTrue(MoveCommand command) {
-        if (command.says("What is left") && !command.says("keep the source's data")) {
+        if (command.says("Next steps") && !command.says("keep the source's data")) {
             assertThat(Sets.difference(writes.at(command.source), writes.at(command.target)))
                     .as("writes that the switch has left behind").isEmpty();
         }

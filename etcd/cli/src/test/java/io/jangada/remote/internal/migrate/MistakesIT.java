@@ -69,7 +69,7 @@ class MistakesIT extends TwoClusters {
         etcd.restore(backup, 0);
 
         assertThat(run("follow", etcd).fails())
-                .contains("changes of users or roles that the source lacks");
+                .contains("user or role changes that the source does not have");
     }
 
     @Test
@@ -131,7 +131,7 @@ class MistakesIT extends TwoClusters {
         try (EtcdClient both = new EtcdClient(List.of(etcd.endpoint(), jangada.endpoint()),
                 60_000)) {
             assertThatThrownBy(new Side("target", both, System::nanoTime)::connect)
-                    .hasMessageContainingAll("not one cluster", jangada.endpoint());
+                    .hasMessageContainingAll("belong to different clusters", jangada.endpoint());
         }
     }
 
@@ -149,7 +149,7 @@ class MistakesIT extends TwoClusters {
     void closedSourceOpensWithoutItsTarget() {
         move(etcd);
         assertThat(run("switch --without-source, no --endpoints", jangada).fails())
-                .contains("Name that one with --endpoints");
+                .contains("Name that cluster with --endpoints");
         jangada.stop();
 
         assertThat(runBriefly("switch --abort", etcd).fails())
@@ -163,7 +163,8 @@ class MistakesIT extends TwoClusters {
         follow(etcd);
         for (String words : List.of("switch --without-source",
                 "switch --without-source, no --endpoints")) {
-            assertThat(run(words, etcd).fails()).contains("this one answers, and accepts writes");
+            assertThat(run(words, etcd).fails())
+                    .contains("the source responds, and accepts writes");
         }
         assertRefuses(jangada, "standby");
     }
@@ -179,7 +180,7 @@ class MistakesIT extends TwoClusters {
         etcd.disarm();
         etcd.put("stray", "");
         assertThat(run("switch", etcd).fails()).contains("Delete nothing");
-        assertThat(run("switch --force", etcd).succeeds()).contains("Keep the data of the source");
+        assertThat(run("switch --force", etcd).succeeds()).contains("Keep the source's data");
         assertRefuses(etcd, "corrupt cluster");
     }
 
@@ -190,7 +191,7 @@ class MistakesIT extends TwoClusters {
         renewals.write(LeaseKeepAliveRequest.newBuilder().setID(7).build());
         assertThat(renewals.read().getTTL()).isPositive();
         assertThat(move(etcd)).contains("Streams that renew leases: 1.",
-                "believes that it still holds its lock");
+                "would believe that it still holds its lock");
 
         renewals.halfClose();
         Polling.until(() -> "no clients", Polling.PATIENCE,
@@ -260,7 +261,8 @@ class MistakesIT extends TwoClusters {
             if (change.says("stopping the writes")) {
                 source.alarm(AlarmAction.ACTIVATE, foreign);
             }
-        }).run().fails()).contains("not switched, and the source is closed by a fence");
+        }).run().fails())
+                .contains("not switched, and the source has writes blocked by a migration");
         assertThat(source.alarms()).containsExactly(foreign);
         assertRefuses(jangada, "standby");
     }
@@ -275,7 +277,7 @@ class MistakesIT extends TwoClusters {
         etcd.stop();
 
         assertThat(runBriefly("switch --without-source", etcd).fails())
-                .contains("only a part of the data");
+                .contains("only part of the source's snapshot");
         assertRefuses(jangada, "standby");
     }
 }

@@ -54,7 +54,7 @@ class WayBackIT extends TwoClusters {
         jangada.put("large", "x".repeat(20_000));
 
         assertThat(run("follow", jangada).fails()).contains("etcd refuses revision 4",
-                "--max-request-bytes", "stays closed");
+                "--max-request-bytes", "stay blocked");
         assertRefuses(etcd, "corrupt cluster");
         etcd.stop();
         etcd.start();
@@ -138,6 +138,7 @@ class WayBackIT extends TwoClusters {
         await(follower, () -> follower.says("state: SOURCE SILENT"));
         etcd.put("stray", "");
 
-        assertThat(follower.fails()).contains("clients write to the target", "--without-source");
+        assertThat(follower.fails()).contains("clients are writing to the target",
+                "--without-source");
     }
 }

@@ -95,7 +95,7 @@ public final class Backup {
         } catch (StatusRuntimeException refused) {
             throw CommandFailure.error(Calls.text(refused)
                     + (refused.getStatus().getCode() == Status.Code.PERMISSION_DENIED
-                            ? "; the user needs the role root"
+                            ? "; the user needs the root role"
                             : ""));
         } finally {
             if (recorder != null) {
@@ -150,8 +150,9 @@ public final class Backup {
         hasListed = true;
         ChainEnd end = ChainEnd.find(chains, source, job);
         if (isNewcomer && mayWriterCloseGap(end)) {
-            job.say("waiting for the writer of chain " + end.last().header().getChain()
-                    + ", which may still store the compacted revisions");
+            job.say("waiting for the \"backup run\" process that writes chain "
+                    + end.last().header().getChain()
+                    + ", because it may still store revisions that the cluster has already compacted");
             awaitStop(Calls.deadline(
                     new Takeover(end.last().header(), job.nowMillis(), job.settings()).patience()));
             return lastSegment();

@@ -55,7 +55,8 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
             var denial = chain.denialOfEnd();
             if (denial.isPresent()) {
                 throw new IOException(
-                        denial.get().getMessage() + ". Allow that read, or use another DEST");
+                        denial.get().getMessage()
+                                + ". Grant read access to this file, or use a different DEST");
             }
         }
     }

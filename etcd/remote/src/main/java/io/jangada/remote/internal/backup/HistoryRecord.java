@@ -52,8 +52,8 @@ final class HistoryRecord {
         if (isPeriodHidden && settings.keep().isEmpty()) {
             first.getRetentionBuilder().setKeepMillis(UNLIMITED.toMillis());
             progress.say(
-                    "keeping all files, because the recorded retention period is in an unreadable chain."
-                            + " To set it, restart this command with --keep");
+                    "keeping all files, because the backup files that record the retention period are unreadable."
+                            + " To set the period, restart this command with --keep");
         }
     }
 
@@ -116,8 +116,10 @@ final class HistoryRecord {
                         + Coverage.periodText(wantedMillis(chain))
                 : "all files, because DEST records no period";
         return Optional
-                .of("keeping " + kept + ": a command that stood by never shortens the retention."
-                        + " To set it, stop all commands, and start one with --keep. After a kill, or if DEST is full, wait three minutes in between");
+                .of("keeping " + kept
+                        + ": a second \"backup run\" may be using DEST, so this one does not shorten"
+                        + " the retention period. To set the period, stop every \"backup run\" on DEST, and start"
+                        + " one with --keep. If one was killed, or DEST is full, wait three minutes before you start it");
     }
 
     private void notice(String line) {

@@ -73,8 +73,9 @@ final class Recorder implements AutoCloseable {
                 job.history().stoodBy();
             }
             job.status().stored(last().header());
-            job.say("standing by, because the writer of chain " + last().header().getChain()
-                    + " may still run; this command takes over if that one misses a change or a heartbeat");
+            job.say("standing by, because the \"backup run\" that last wrote chain "
+                    + last().header().getChain()
+                    + " may still be running; this command takes over if that one stops writing");
         }
     }
 
@@ -162,7 +163,8 @@ final class Recorder implements AutoCloseable {
                 appender.addEmptyRound();
             }
         } catch (IOException failed) {
-            job.say("warning: cannot record the stop: " + FileErrors.message(failed));
+            job.say("warning: cannot record the clean shutdown in DEST, so the next \"backup run\" may wait before"
+                    + " it writes: " + FileErrors.message(failed));
         }
     }
 
@@ -263,7 +265,8 @@ final class Recorder implements AutoCloseable {
                 Segment next = segments.next();
                 if (!appender.matches(next)) {
                     job.say("warning: " + last().next()
-                            + " does not have this cluster's revisions");
+                            + " was written by a different process, and does not match this cluster's revisions;"
+                            + " checking again which chain to use");
                     return false;
                 }
                 if (next.content().getObservation().hasUsers()) {
@@ -280,8 +283,8 @@ final class Recorder implements AutoCloseable {
 
     private void skipTo(Segment.Link link, Takeover rule) {
         if (!hasSeenWriter) {
-            job.say("another command appends to chain " + link.header().getChain()
-                    + "; this one takes over when that one stops");
+            job.say("another command is already writing to chain " + link.header().getChain()
+                    + "; this command stands by, and takes over when the other one stops");
         }
         hasSeenWriter = true;
         job.history().stoodBy();

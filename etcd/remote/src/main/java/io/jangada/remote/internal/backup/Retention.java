@@ -75,10 +75,11 @@ final class Retention {
             inventory = inventory.with(ChainFacts.of(last));
         }
         ChainFacts own = inventory.chain(last.getChain()).orElseThrow(
-                () -> new IOException("chain " + last.getChain() + " has lost its files"));
+                () -> new IOException(
+                        "the files of chain " + last.getChain() + " are missing or unreadable"));
         keepMillis = job.history().keepMillis(own);
         if (keepMillis == 0) {
-            job.say("deleting no old files until you restart this command with --keep");
+            job.say("keeping all old files until you set a retention period: restart this command with --keep");
         }
         Expiry expiry = new Expiry(inventory, own, job.nowMillis());
         cuts = keepMillis == 0
@@ -133,7 +134,7 @@ final class Retention {
         expiry.periodsMillis(keepMillis).forEach((chain, millis) -> {
             if (keepMillis > 0 && millis > keepMillis) {
                 job.say("keeping chain " + chain + " for " + Coverage.periodText(millis)
-                        + ", because it may have another source");
+                        + ", its own retention period, because it may be the backup of a different cluster");
             }
         });
     }
@@ -148,9 +149,10 @@ final class Retention {
     void freeSpace(BackupHeader last) throws IOException {
         plan(last);
         if (expired.isEmpty()) {
-            job.say("no file has expired. If DEST is full, add space, or wait three minutes and restart this command with a --keep"
-                    + " that is shorter than the history in \"backup list\", minus one --snapshot-interval."
-                    + " That spares the chains that may have another source, so copy those elsewhere and remove them");
+            job.say("cannot free space, because no file has expired. If DEST is full, add space. Alternatively,"
+                    + " wait three minutes and restart this command with a shorter --keep: less than the time span"
+                    + " in \"backup list\" minus one --snapshot-interval. A shorter --keep does not apply to"
+                    + " chains that may be from a different cluster; copy those elsewhere, and then remove them");
         }
         if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {
             delete();

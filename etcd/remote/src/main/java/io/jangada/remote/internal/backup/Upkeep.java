@@ -242,7 +242,8 @@ final class Upkeep implements AutoCloseable {
         List<Span> spans = chain.spans();
         if (spans.isEmpty() || spans.getLast().end().getNumber() < last.getNumber()) {
             if (isKnown) {
-                job.say("chain " + last.getChain() + " has lost files, and needs a new snapshot. "
+                job.say("chain " + last.getChain()
+                        + " has lost files, so the backup will take a new snapshot. "
                         + String.join("; ", chain.problems()));
             }
             newest = BackupHeader.getDefaultInstance();
@@ -290,8 +291,9 @@ final class Upkeep implements AutoCloseable {
                             .setRevision(download.content().revision()))
                     .setCompactRevision(download.content().compactRevision());
             if (manifest.getHeader().getRevision() < before.getRevision()) {
-                throw Calls.notYet("it has revision " + manifest.getHeader().getRevision()
-                        + ", but the chain is at " + before.getRevision());
+                throw Calls.notYet("the member sent an outdated snapshot at revision "
+                        + manifest.getHeader().getRevision()
+                        + ", but the backup is already at revision " + before.getRevision());
             }
             BackupManifest stored = job.files().addSnapshot(download.bytes(), manifest);
             newest = stored.getHeader();

@@ -217,7 +217,7 @@ public final class Chain {
         }
         if (bytes != manifest.getPackedBytes()) {
             throw new DamagedFileException(snapshot,
-                    "has " + bytes + " bytes, not " + manifest.getPackedBytes());
+                    "has " + bytes + " bytes, but should have " + manifest.getPackedBytes());
         }
         if (damage.containsKey(snapshot)) {
             throw damage.get(snapshot);

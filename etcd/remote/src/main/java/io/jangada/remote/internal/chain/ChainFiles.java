@@ -72,7 +72,8 @@ public record ChainFiles(Destination destination, Progress progress) {
             M message = parser.parseFrom(unpacked.message());
             FileName own = FileName.of(header.apply(message), file.kind());
             if (!own.equals(file)) {
-                throw new DamagedFileException(file, "has the content of " + own);
+                throw new DamagedFileException(file,
+                        "has the content of " + own + ", so it may have been renamed or copied");
             }
             return message;
         } catch (InvalidProtocolBufferException malformed) {
@@ -142,7 +143,8 @@ public record ChainFiles(Destination destination, Progress progress) {
         try {
             unpackSnapshot(whole, OutputStream.nullOutputStream());
             if (!store(ofManifest, Packing.pack(whole))) {
-                throw new DamagedFileException(ofManifest, "does not read back as it was written");
+                throw new DamagedFileException(ofManifest,
+                        "had different content when it was read back after writing");
             }
         } catch (IOException unproven) {
             // Or each retry would leave a snapshot. Once it has a manifest, another command may rely on it.
@@ -160,7 +162,8 @@ public record ChainFiles(Destination destination, Progress progress) {
         try (InputStream packed = new ResumingDownload(destination, file);
                 InputStream in = new GZIPInputStream(packed, Packing.BUFFER_BYTES)) {
             if (!copy(in, out, "reading " + file).equals(manifest.getSha256())) {
-                throw new DamagedFileException(file, "is damaged: its SHA-256 is wrong");
+                throw new DamagedFileException(file,
+                        "is corrupt: its SHA-256 checksum does not match");
             }
         } catch (ZipException | EOFException malformed) {
             throw new DamagedFileException(file, malformed);

@@ -48,7 +48,8 @@ public final class Packing {
     static ByteString pack(MessageLite message) throws IOException {
         if (message.getSerializedSize() > FILE_BYTES_MAX - BUFFER_BYTES) {
             throw CommandFailure
-                    .error("a file of the backup would have " + message.getSerializedSize()
+                    .error("cannot write the next backup file: it would have "
+                            + message.getSerializedSize()
                             + " bytes, but the limit is " + (FILE_BYTES_MAX - BUFFER_BYTES));
         }
         ByteString.Output packed = ByteString.newOutput();
@@ -72,12 +73,13 @@ public final class Packing {
         all.substring(0, Math.max(0, end)).asReadOnlyByteBufferList().forEach(digest::update);
         ByteString sha256 = ByteString.copyFrom(digest.digest());
         if (end < Integer.BYTES || !all.endsWith(sha256)) {
-            throw new DamagedFileException(file, "is damaged: its SHA-256 is wrong");
+            throw new DamagedFileException(file, "is corrupt: its SHA-256 checksum does not match");
         }
         int version = all.substring(0, Integer.BYTES).asReadOnlyByteBuffer().getInt();
         if (version != VERSION) {
             throw CommandFailure.error(file + " has format version " + version
-                    + ", but this release reads only version " + VERSION);
+                    + ", but this release reads only version " + VERSION
+                    + "; use the release that wrote the backup");
         }
         return new Unpacked(all.substring(Integer.BYTES, end), sha256);
     }

@@ -135,7 +135,7 @@ public final class ClientTls {
             return new URI("unix", null, Path.of(file).toAbsolutePath().toString(), null)
                     .toString();
         } catch (URISyntaxException refused) {
-            throw new IllegalArgumentException("invalid path of a socket: " + file, refused);
+            throw new IllegalArgumentException("invalid Unix socket path: " + file, refused);
         }
     }
 
@@ -148,7 +148,7 @@ public final class ClientTls {
 
     private void requirePair() {
         if (certificate.isEmpty() != key.isEmpty()) {
-            throw new IllegalArgumentException("--cert and --key belong together");
+            throw new IllegalArgumentException("--cert and --key must be used together");
         }
     }
 
@@ -157,7 +157,7 @@ public final class ClientTls {
         try {
             return new ReloadingClientContext(authority, certificate, key, takesEveryone,
                     reason -> System.err.println(TerminalText.line(
-                            "Warning: the changed TLS files are invalid, so the former ones stay in use: "
+                            "Warning: the changed TLS files are invalid, so the previous ones stay in use: "
                                     + reason)));
         } catch (IOException | IllegalArgumentException refused) {
             throw new IllegalArgumentException("--cacert, --cert or --key cannot be used: "

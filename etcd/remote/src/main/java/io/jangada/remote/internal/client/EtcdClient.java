@@ -310,7 +310,7 @@ public final class EtcdClient implements AutoCloseable {
         try {
             MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());
-            return "connected just now";
+            return "the connection failed at first, but works now";
         } catch (StatusRuntimeException refused) {
             Throwable cause = refused.getStatus().getCause();
             return cause == null
@@ -327,7 +327,8 @@ public final class EtcdClient implements AutoCloseable {
     private ManagedChannel plain(String endpoint) {
         ManagedChannel channel = channels.get(endpoint);
         if (channel == null) {
-            throw new IllegalArgumentException("not one of the endpoints: " + endpoint);
+            throw new IllegalArgumentException(
+                    "this client was not configured with the endpoint: " + endpoint);
         }
         return channel;
     }

@@ -141,7 +141,9 @@ public final class DirectoryDestination implements Destination {
             }
             publish(part, file);
         } catch (NoSuchFileException deleted) {
-            throw new IOException("another process has deleted " + deleted.getFile(), deleted);
+            throw new IOException(
+                    "another process has deleted " + deleted.getFile() + " during the write",
+                    deleted);
         } finally {
             Files.deleteIfExists(part);
         }

@@ -142,7 +142,8 @@ public final class HistoryProof {
             throw Calls.interrupted();
         }
         files.progress()
-                .say("warning: cannot compare the " + cluster.name() + " with its chain: " + cause);
+                .say("warning: cannot compare the " + cluster.name() + " with its existing backup: "
+                        + cause);
         return Optional.empty();
     }
 }

@@ -49,7 +49,9 @@ public final class Witness {
             return Optional.of(Doubt.NO_SNAPSHOT);
         }
         if (end.get() != revision) {
-            return notCompared(chain, "it ends at revision " + end.get() + ", not " + revision);
+            return notCompared(chain,
+                    "the chain ends at revision " + end.get() + ", but the cluster was read"
+                            + " at revision " + revision);
         }
         return compare(chain);
     }
@@ -75,8 +77,10 @@ public final class Witness {
             return notCompared(chain, FileErrors.message(lasting));
         } catch (IOException | UncheckedIOException failed) {
             if (!Thread.currentThread().isInterrupted() && retries.tryAcquire()) {
-                throw new IOException("cannot compare chain " + chain.number() + " yet: "
-                        + FileErrors.message(failed), failed);
+                throw new IOException(
+                        "cannot compare chain " + chain.number() + " with the cluster yet: "
+                                + FileErrors.message(failed),
+                        failed);
             }
             return notCompared(chain, FileErrors.message(failed));
         }

@@ -28,7 +28,7 @@ record Access(Move move) {
         StandbyRecord record = arbiter().change(StandbyChange.newBuilder().setClaim(true))
                 .getRecord();
         if (record.getSource() != (move.target().isJangada() ? move.source().clusterId() : 0)) {
-            throw Calls.notYet("another switch has just been decided");
+            throw Calls.notYet("a concurrent \"migrate switch\" has just committed its switch");
         }
         unfence(move.source(), fences);
         return record.getAttempt();
@@ -83,7 +83,8 @@ record Access(Move move) {
     void open(Side side, Standing standing) {
         requireFilled(standing);
         if (!side.isJangada() && standing.isFenced() && !Renewals.revive(side)) {
-            move.progress().say("some leases of the " + side.name() + " have run out, and end now");
+            move.progress().say("some leases of the " + side.name()
+                    + " could not be renewed in time, and will now expire");
         }
         unfence(side, standing.fences());
         if (!side.isJangada()) {
@@ -114,7 +115,8 @@ record Access(Move move) {
             unfence(etcd, List.of(fence));
         } else {
             move.progress().say(
-                    "closed the target with a fence, which keeps its leases until this command runs again");
+                    "blocked writes on the target with a CORRUPT alarm, so that its leases do not expire before"
+                            + " this command runs again");
         }
     }
 
@@ -130,7 +132,8 @@ record Access(Move move) {
     private static void requireFilled(Standing standing) {
         if (standing.isFilling()) {
             throw CommandFailure.error(
-                    "a snapshot is filling the target, so it has only a part of the data: go on with the source, or with a backup");
+                    "cannot enable writes on the target, because it has received only part of the source's"
+                            + " snapshot: continue with the source, or restore a backup");
         }
     }
 

@@ -12,15 +12,15 @@ enum Action {
     /** Makes an {@link Attempt}. */
     SWITCH("switches"),
     /** Closes the source and opens the target, as far as that is not done. */
-    FINISH("finishes"),
+    FINISH("finishes the switch"),
     /** Refuses, unless the operator accepts that the clusters differ. */
     FINISH_IF_FORCED("needs `--force`"),
     /** Gives a switch up. */
-    OPEN_SOURCE("opens the source"),
+    OPEN_SOURCE("unblocks the source"),
     /** Leaves the source as it is. */
-    OPEN_TARGET("opens the target"),
+    OPEN_TARGET("unblocks the target"),
     /** Only reports. */
-    NOTHING("is done");
+    NOTHING("does nothing");
 
     /** For the manual. */
     final String words;

@@ -89,10 +89,10 @@ final class Attempt {
     private Optional<String> whatIsMissing(Target target) {
         Standing standing = Standing.of(move.target());
         if (standing.isJangada() && !standing.follows()) {
-            throw notFollowing("the target is no standby"); // Another switch may have opened it, so look again.
+            throw notFollowing("the target is not replicating the source"); // Another switch may have opened it, so look again.
         }
         if (standing.isFilling()) {
-            return Optional.of("the target is not filled yet");
+            return Optional.of("the target is still loading the source's snapshot");
         }
         if (!standing.alarms().isEmpty()) {
             return Optional.of("the target " + standing.access());
@@ -103,11 +103,11 @@ final class Attempt {
         long compacted = move.source().compactRevision();
         if (compacted > standing.revision()
                 || (compacted > move.target().compactRevision() && target.canCompact(compacted))) {
-            return Optional.of("the target lacks the last compaction");
+            return Optional.of("the target has not yet applied the source's last compaction");
         }
         return target.hasUsers()
                 ? Optional.empty()
-                : Optional.of("the target lacks the current users and roles");
+                : Optional.of("the target does not yet have the source's current users and roles");
     }
 
     private void awaitShortLag(Consumer<Deadline> catchUp, Leases leases) {
@@ -131,7 +131,8 @@ final class Attempt {
                         "the target has reached only revision " + compared + " of " + revision);
             }
             if (!wanted.getFirst().events().equals(present.getFirst().events())) {
-                throw new Diverged("revision " + (compared + 1) + " has other events");
+                throw new Diverged("revision " + (compared + 1)
+                        + " has different events on the source and the target");
             }
             move.progress().sometimes(
                     () -> "the target has reached revision " + (compared + 1) + " of " + revision);
@@ -148,10 +149,11 @@ final class Attempt {
                     : ". etcd cannot change a lease that has keys: if this repeats, switch after that lease has expired"));
         }
         if (!target.hasUsers()) {
-            throw Calls.notYet("the users or roles have just changed");
+            throw Calls.notYet("the users or roles changed during the switch");
         }
         if (move.target().revision() != compared) {
-            throw new Diverged("the target has revisions after " + compared);
+            throw new Diverged("the target has revisions after " + compared
+                    + " that the source does not have");
         }
         move.histories().areEqualUpTo(compared);
         move.copyCompaction(target, compared);
@@ -171,7 +173,8 @@ final class Attempt {
             });
         } catch (StatusRuntimeException failed) {
             String late = end.isExpired()
-                    ? "the pause has exceeded " + GoText.duration(pauseMax.toNanos()) + ": "
+                    ? "the write pause exceeded --max-pause of "
+                            + GoText.duration(pauseMax.toNanos()) + ": "
                     : "";
             throw notSwitched(reopen(fence), late + Calls.text(failed));
         } catch (CommandFailure failed) {
@@ -190,7 +193,9 @@ final class Attempt {
                 .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT).toList();
         if (!alarms.equals(List.of(fence)) || move.source().revision() != compared
                 || move.source().followed() != 0) {
-            throw Calls.notYet("something else has changed the alarms of the source");
+            throw Calls.notYet(
+                    "a different process changed the source's alarms during the switch; check for a"
+                            + " second switch, or a script that disarms alarms");
         }
     }
 
@@ -220,6 +225,6 @@ final class Attempt {
                         + GoText.size(quotaBytes)
                         + ", so it may need a larger --quota-backend-bytes"
                 : "";
-        return Calls.notYet(sign + space + "; does jangada migrate follow run?");
+        return Calls.notYet(sign + space + "; check that jangada migrate follow is running");
     }
 }

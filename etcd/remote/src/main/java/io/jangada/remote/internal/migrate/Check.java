@@ -38,9 +38,9 @@ public final class Check {
                 side.client().endpoints().stream()
                         .filter(one -> !side.answeringEndpoints().contains(one))
                         .forEach(one -> say("warning", "access",
-                                "no voter of the " + side.name() + " answers at " + one));
+                                "no voting member of the " + side.name() + " responds at " + one));
             }
-            ok("access", "both clusters answer, and grant the rights of the role root");
+            ok("access", "both clusters respond, and this command has root permissions on both");
         });
         if (!hasProblems) {
             examine("version", () -> {
@@ -96,7 +96,7 @@ public final class Check {
     private void alarms(Look look) {
         List<String> found = new ArrayList<>();
         if (look.source().isFenced()) {
-            found.add("the source is closed by a switch");
+            found.add("a switch has blocked writes on the source");
         }
         look.source().otherAlarms().forEach(alarm -> found.add("the source " + alarm));
         look.target().otherAlarms().forEach(alarm -> found.add("the target " + alarm));
@@ -109,18 +109,19 @@ public final class Check {
                 .ifPresent(fact -> say("warning", "users", fact));
         if (look.state() == State.READY && !move.target().userNames().isEmpty()) {
             say("warning", "users",
-                    "the users of the target get the passwords and the rights that they have at the source");
+                    "the migration will replace the passwords and permissions of the target's users with those from the source");
         }
         if (move.isUnguarded()) {
             say("warning", "users", Move.UNGUARDED);
         } else if (!move.target().isJangada()) {
             say("warning", "users",
-                    "while etcd follows, it cannot refuse the writes of users with the role root");
+                    "an etcd target cannot block writes from users with the root role; keep those clients away"
+                            + " from it until the switch");
         } else {
             ok("users",
                     move.sourceUsers().stamp().getEnabled()
-                            ? "they move with their passwords, and log in again"
-                            : "not enabled");
+                            ? "users are migrated with their passwords, and must log in again"
+                            : "authentication is not enabled");
         }
     }
 
@@ -146,8 +147,9 @@ public final class Check {
         double made = count * 1e9 / sample.toNanos();
         double taken = tried * 1e9 / (System.nanoTime() - begunNanos);
         judge("rate", made / taken, 1 / SPEED_FACTOR,
-                "the source makes " + Math.round(made) + " revisions a second, and the target took "
-                        + Math.round(taken) + " in a trial");
+                "the source writes " + Math.round(made)
+                        + " revisions per second, and the target applied "
+                        + Math.round(taken) + " per second in a test");
     }
 
     private void examine(String subject, Runnable check) {
@@ -157,7 +159,7 @@ public final class Check {
             say("problem", subject,
                     Calls.text(failed)
                             + (failed.getStatus().getCode() == Status.Code.PERMISSION_DENIED
-                                    ? "; the user needs the role root"
+                                    ? "; the user needs the root role"
                                     : ""));
         } catch (CommandFailure failed) {
             say("problem", subject, failed.text());

@@ -73,7 +73,8 @@ final class EtcdGuard {
             if (name.startsWith(TWIN) || isMark(name)) {
                 throw CommandFailure.error("the source has the role "
                         + GoText.quoted(role.getName())
-                        + ", but a move to etcd needs such names for itself: give that role another name");
+                        + ", but a migration to etcd reserves this name prefix for its own roles: recreate the"
+                        + " role under a different name");
             }
             if (!name.equals(Side.ROOT) && !readOnly(role).equals(role)) {
                 writers.add(name);

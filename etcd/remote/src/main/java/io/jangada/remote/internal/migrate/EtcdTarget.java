@@ -54,7 +54,9 @@ final class EtcdTarget implements Target {
         }
         if (standing.isFenced()) {
             if (!Renewals.revive(side)) {
-                throw Calls.notYet("leases of the target have run out: restart its leader");
+                throw Calls.notYet(
+                        "some leases on the target are past their TTL and cannot be renewed: restart"
+                                + " the target's leader, which resets the TTLs");
             }
             requireFollowing();
             Access.unfence(side, standing.fences());
@@ -64,7 +66,7 @@ final class EtcdTarget implements Target {
     /* Call this between a look at the target and a write that depends on it: after a switch, what differs is the work of clients. */
     private void requireFollowing() {
         if (!move.isFollowing()) {
-            throw Calls.notYet("the target no longer follows");
+            throw Calls.notYet("the target is no longer replicating the source");
         }
     }
 
@@ -74,8 +76,9 @@ final class EtcdTarget implements Target {
         requireFollowing();
         side.alarm(AlarmAction.ACTIVATE, Fences.of(move.source().clusterId(), 0));
         throw CommandFailure.error(reason + ". " + Look.again(move).told()
-                .spelledOut("The target stays closed. You can keep its data"
-                        + " directory, restore a snapshot of the source into a new one, and run `follow`."));
+                .spelledOut(
+                        "Writes on the target stay blocked. To start over, keep its data directory, restore a"
+                                + " snapshot of the source into a new directory, and run `follow`."));
     }
 
     @Override
@@ -91,8 +94,9 @@ final class EtcdTarget implements Target {
     public boolean canCompact(long revision) {
         if (revision != skippedCompaction && mayPutADeletedKey(revision)) {
             skippedCompaction = revision;
-            move.progress().say("etcd could lose a key by a compaction at revision " + revision
-                    + ", so the target waits for the next one");
+            move.progress().say("skipping the compaction at revision " + revision
+                    + " on the target, because etcd could lose a key if this revision deletes and recreates one; the"
+                    + " target waits for the next compaction");
         }
         return revision != skippedCompaction;
     }
@@ -125,7 +129,8 @@ final class EtcdTarget implements Target {
     public void changeLeases(Map<Long, Long> granted, Set<Long> ended) {
         LeaseGrpc.LeaseFutureStub leases = LeaseGrpc.newFutureStub(side.channel());
         if ((!granted.isEmpty() || !ended.isEmpty()) && move.source().followed() != 0) {
-            throw Calls.notYet("the clusters have switched");
+            throw Calls.notYet(
+                    "the clusters have switched, so leases are no longer copied to the target");
         }
         List<Long> empty = new ArrayList<>();
         Calls.forEach(ended,
@@ -176,7 +181,8 @@ final class EtcdTarget implements Target {
             }
         }
         if (others.size() + 1 < side.client().endpoints().size()) {
-            throw Calls.notYet("all endpoints of etcd 3.4 must answer, to compare its passwords");
+            throw Calls.notYet(
+                    "cannot compare the password hashes until all endpoints of the etcd 3.4 target respond");
         }
         return present;
     }

@@ -153,8 +153,10 @@ final class EtcdUsers {
 
     private void setPassword(User user) {
         if (side.isEtcd34()) {
-            throw new NeedsSnapshot("etcd 3.4 cannot take the new password of user "
-                    + GoText.quoted(user.getName()));
+            throw new NeedsSnapshot(
+                    "etcd 3.4 does not accept password hashes, so this command cannot copy the new"
+                            + " password of user "
+                            + GoText.quoted(user.getName()));
         }
         calls.add(auth -> auth.userChangePassword(AuthUserChangePasswordRequest.newBuilder()
                 .setNameBytes(user.getName())

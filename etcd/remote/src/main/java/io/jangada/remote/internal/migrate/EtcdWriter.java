@@ -46,8 +46,10 @@ record EtcdWriter(Side side) {
     private int replay(EtcdReplay replay, List<Step> steps) {
         for (TxnResponse answer : send(replay)) {
             int index = EtcdReplay.applied(answer).orElseThrow(() -> Calls.failure(Status.ABORTED,
-                    "the target's keys do not fit the revisions from "
-                            + steps.getFirst().revision().number() + " on"));
+                    "cannot replay the source's changes from revision "
+                            + steps.getFirst().revision().number()
+                            + ", because the target's keys are not in the"
+                            + " expected state"));
             requireRevision(steps.get(index), answer.getHeader());
         }
         return replay.count();
@@ -78,7 +80,7 @@ record EtcdWriter(Side side) {
                 + ops.size() + " operations and "
                 + EtcdOps.txn(ops).getSerializedSize()
                 + " bytes: raise etcd's --max-txn-ops, or --max-request-bytes of etcd and of this"
-                + " command, and follow again");
+                + " command, and run \"migrate follow\" again");
     }
 
     private RequestOp withoutUnchangedParts(RequestOp op) {
@@ -126,9 +128,10 @@ record EtcdWriter(Side side) {
     private void requireRevision(Step step, ResponseHeader answer) {
         if (answer.getRevision() != step.revision().number()) {
             throw new Diverged(
-                    "revision " + step.revision().number() + " became the target's revision "
+                    "the source's revision " + step.revision().number()
+                            + " became the target's revision "
                             + answer.getRevision()
-                            + ", so a client has written to it, or it has ended a lease");
+                            + ", so a client has written to the target, or a lease has expired there");
         }
     }
 

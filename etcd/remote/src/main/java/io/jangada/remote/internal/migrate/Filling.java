@@ -139,7 +139,8 @@ final class Filling {
                     StandbyChange.newBuilder().setSource(move.source().clusterId()).setFill(batch));
         } catch (StatusRuntimeException refused) {
             if (Calls.isTooLarge(refused)) {
-                throw CommandFailure.error("revision " + revision(last) + " has a row of "
+                throw CommandFailure.error("revision " + revision(last)
+                        + " has a key-value pair of "
                         + batchBytes
                         + " bytes: raise --max-request-bytes of the target and of this command above that");
             }
@@ -147,7 +148,8 @@ final class Filling {
                     EtcdError.NO_SPACE.status().getDescription())) {
                 throw CommandFailure
                         .error("the snapshot exceeds the target's --quota-backend-bytes of "
-                                + move.target().status().getDbSizeQuota());
+                                + move.target().status().getDbSizeQuota()
+                                + ": raise the quota, and run this command again");
             }
             throw refused;
         }

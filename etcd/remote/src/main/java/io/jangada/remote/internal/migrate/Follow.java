@@ -73,7 +73,8 @@ public final class Follow {
                     follow(next.get());
                 }
             });
-            move.progress().say("a switch has opened the target: there is nothing more to follow");
+            move.progress().say(
+                    "a switch has enabled writes on the target: there is nothing more to follow");
         } catch (RuntimeException failed) { // An interrupt ends calls, waits and reads of files, each with its own exception.
             if (setRunner(null).isPresent()) {
                 throw failed;
@@ -110,7 +111,7 @@ public final class Follow {
             }
         } catch (StatusRuntimeException failed) {
             move.progress().say(
-                    "warning: the leases of the target may expire until this command runs again: "
+                    "warning: the target's leases are no longer renewed, and may expire before this command runs again: "
                             + Calls.text(failed));
         }
     }
@@ -129,7 +130,8 @@ public final class Follow {
             return Optional.empty();
         }
         if (hasOpened && look.state() == State.READY) {
-            throw new Diverged("somebody has opened the target without the source");
+            throw new Diverged(
+                    "writes were enabled on the target while the source still accepts them too");
         }
         look = (look.state().ofFollow == Action.WAIT ? look : look.proved()).told();
         Action action = look.state().ofFollow;
@@ -143,7 +145,7 @@ public final class Follow {
         boolean isAlone = look.state() == State.SOURCE_SILENT && look.target().follows();
         if (isAlone && revisionAlone != 0 && look.target().revision() > revisionAlone) {
             throw look.as(look.state(),
-                    "clients write to the target, so this command keeps its leases no longer")
+                    "clients are writing to the target, so this command stops renewing the target's leases")
                     .told().obstacle(Action.REFUSE);
         }
         revisionAlone = isAlone ? look.target().revision() : 0;
@@ -274,6 +276,6 @@ public final class Follow {
                         + (move.source().revision() - revision) + " behind"
                         + (move.source().alarms().stream().noneMatch(Fences::isFence)
                                 ? ""
-                                : "; a switch has stopped the writes of the source"));
+                                : "; a switch has blocked writes on the source"));
     }
 }

@@ -64,7 +64,7 @@ record Hashes(Side target, long revision, Future<HashKVResponse> ofSource,
                 return false;
             }
             throw new Diverged("at revision " + revision + " the target's hash is "
-                    + Integer.toUnsignedString(both.getLast().getHash()) + ", not "
+                    + Integer.toUnsignedString(both.getLast().getHash()) + ", but the source's is "
                     + Integer.toUnsignedString(both.getFirst().getHash()));
         }
         return true;

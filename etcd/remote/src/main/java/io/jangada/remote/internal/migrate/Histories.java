@@ -72,8 +72,8 @@ final class Histories {
         }
         if (record.getHasCopiedUsers()
                 && behind.standby().getUsers().getRevision() > UserReader.revision(ahead)) {
-            throw new Diverged("the " + behind.name() + " has changes of users or roles that the "
-                    + ahead.name() + " lacks");
+            throw new Diverged("the " + behind.name() + " has user or role changes that the "
+                    + ahead.name() + " does not have");
         }
         boolean canCompare = !isFilling && ahead.compactRevision() <= revision;
         boolean isKnown = revision == 1
@@ -85,9 +85,9 @@ final class Histories {
             compare(revision);
         } else if (!isKnown && revision != trustedRevision) {
             return Optional.of(isFilling
-                    ? "the fill of the " + behind.name() + " was interrupted"
+                    ? "copying a snapshot to the " + behind.name() + " was interrupted"
                     : "the " + ahead.name() + " has compacted revision " + revision
-                            + ", which is the last one of the " + behind.name());
+                            + ", which is the latest revision of the " + behind.name());
         }
         areEqualUpTo(revision);
         return Optional.empty();
@@ -123,7 +123,8 @@ final class Histories {
         RangeResponse present = page(target, next);
         if (!wanted.getKvsList().equals(present.getKvsList())
                 || wanted.getMore() != present.getMore()) {
-            throw new Diverged("they have other keys or values at revision " + next.getRevision());
+            throw new Diverged(
+                    "they have different keys or values at revision " + next.getRevision());
         }
         if (wanted.getMore()) {
             next.setKey(wanted.getKvsList().getLast().getKey().concat(Side.ZERO))

@@ -58,7 +58,7 @@ final class JangadaTarget implements Target {
                 () -> side.change(change().setSourceMembers(members)));
         StandbyState state = side.standby();
         if (!state.getRecord().getFilledTo().isEmpty()) {
-            throw new NeedsSnapshot("the last fill was interrupted");
+            throw new NeedsSnapshot("the previous snapshot copy was interrupted");
         }
         if (state.getRevision() == 1 && move.source().revision() > 1) {
             throw new NeedsSnapshot("the target is empty");

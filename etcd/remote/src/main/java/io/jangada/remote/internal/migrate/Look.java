@@ -81,8 +81,9 @@ record Look(Move move, State state, Optional<Standing> ofSource, Optional<Standi
         }
         Look after = again(move);
         if (after.state != state) {
-            throw Calls.notYet("another command has just changed the state from " + state.words()
-                    + " to " + after.state.words());
+            throw Calls.notYet(
+                    "another command has just changed the migration state from " + state.words()
+                            + " to " + after.state.words());
         }
         return after.as(found.state, found.evidence);
     }
@@ -121,7 +122,8 @@ record Look(Move move, State state, Optional<Standing> ofSource, Optional<Standi
     private Look withSourceBehind() {
         return move.histories().doubt(move.target(), move.source())
                 .map(doubt -> as(state,
-                        doubt + ", so keep the source's data if the target was restored"))
+                        doubt + ", so the histories cannot be compared; keep the source's data if the target was"
+                                + " restored from a backup"))
                 .orElse(this);
     }
 
@@ -151,7 +153,7 @@ record Look(Move move, State state, Optional<Standing> ofSource, Optional<Standi
                         + found.revision() + ") " + found.access())
                 .orElse(side.endpoints().isEmpty()
                         ? "unknown"
-                        : side.endpoints() + " does not answer");
+                        : side.endpoints() + " does not respond");
     }
 
     /** The end of a command that refuses, or the failure after which it looks again. */

@@ -25,8 +25,9 @@ public record Move(Side source, Side target, UserReader sourceUsers, UserReader 
         Histories histories, Path tempDir,
         Progress progress) {
 
-    static final String UNGUARDED = "an etcd without users cannot refuse other writers: make sure that no client uses the target,"
-            + " and follow with --dest-unguarded";
+    static final String UNGUARDED = "an etcd target without authentication cannot block client writes: make sure"
+            + " that no client uses the target,"
+            + " and run \"migrate follow\" with --dest-unguarded";
 
     /**
      * A move between the clusters of two clients, which the caller closes.
@@ -58,13 +59,14 @@ public record Move(Side source, Side target, UserReader sourceUsers, UserReader 
         for (Side side : List.of(source, target)) {
             if (!side.status().getVersion().matches("3\\.(4\\.([89]|\\d\\d)|[567]\\.).*")) {
                 throw CommandFailure.error("the " + side.name() + " has version "
-                        + side.status().getVersion() + ", not 3.4.8 to 3.7");
+                        + side.status().getVersion()
+                        + ", but live migration supports only 3.4.8 to 3.7");
             }
         }
         if (source.clusterId() == target.clusterId()) {
             throw CommandFailure.error("source and target have the same cluster ID "
                     + GoText.id(source.clusterId())
-                    + ": check the endpoints, or give the target another --initial-cluster-token");
+                    + ": check the endpoints, or give the target a different --initial-cluster-token");
         }
         if (!target.isJangada()
                 && target.metrics().filter(MemberMetrics::areOfJangada).isPresent()) {
@@ -73,7 +75,8 @@ public record Move(Side source, Side target, UserReader sourceUsers, UserReader 
         }
         if (!source.isJangada() && !target.isJangada()) {
             throw CommandFailure
-                    .error("neither the source nor the target runs this release of Jangada");
+                    .error("neither the source nor the target runs this release of Jangada, but a live migration"
+                            + " needs it on at least one side: check the endpoints");
         }
     }
 
@@ -120,7 +123,7 @@ public record Move(Side source, Side target, UserReader sourceUsers, UserReader 
     /** An etcd cannot refuse all other writers, and a standby may have been open for a while. The proof does not cover such writes. */
     void requireProvenRevision() {
         if (target.revision() != histories.equalRevision()) {
-            throw Calls.notYet("somebody else has written to the target after revision "
+            throw Calls.notYet("a different client has written to the target after revision "
                     + histories.equalRevision());
         }
     }

@@ -21,15 +21,17 @@ final class SourceClients {
         if (renewalCount + watchCount > 0) {
             progress.say("the source still has clients. Streams that renew leases: " + renewalCount
                     + ". Streams that watch: " + watchCount
-                    + ", with that of \"migrate follow\" until it ends. Run this command again for a new count.");
+                    + ", including one for \"migrate follow\" until it exits. Point the clients at the target, and"
+                    + " run this command again for a new count.");
         } else if (unknownCount == 0) {
             progress.say("the source has no clients that renew leases or watch.");
         }
         if (unknownCount > 0) {
             progress.say(unknownCount
-                    + " of the source's members do not send /metrics, so they may still have clients.");
+                    + " of the source's members do not serve /metrics, so they may still have clients.");
         }
         progress.say(
-                "A client that stays at the source believes that it still holds its lock, while the target gives the lock to another.");
+                "Leave no client on the source: it would believe that it still holds its lock, while the target"
+                        + " grants that lock to a different client.");
     }
 }

@@ -74,7 +74,7 @@ record Standing(long id, boolean isJangada, List<AlarmMember> alarms, StandbyRec
     /** The alarms that are no fences, in words. */
     List<String> otherAlarms() {
         return alarms.stream().filter(alarm -> !Fences.isFence(alarm))
-                .map(alarm -> "has " + alarm.getAlarm() + " on member "
+                .map(alarm -> "has a " + alarm.getAlarm() + " alarm on member "
                         + GoText.id(alarm.getMemberID()))
                 .toList();
     }
@@ -83,11 +83,11 @@ record Standing(long id, boolean isJangada, List<AlarmMember> alarms, StandbyRec
     String access() {
         List<String> parts = new ArrayList<>(otherAlarms());
         if (isFenced()) {
-            parts.add("is closed by a fence");
+            parts.add("has writes blocked by a migration");
         }
         if (follows()) {
             parts.add("follows cluster " + GoText.id(record.getSource())
-                    + (isFilling() ? " (a snapshot is filling it)" : ""));
+                    + (isFilling() ? " (still loading a snapshot)" : ""));
         }
         return parts.isEmpty() ? "accepts writes" : String.join(" and ", parts);
     }

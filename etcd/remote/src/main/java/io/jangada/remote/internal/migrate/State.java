@@ -20,36 +20,38 @@ import java.util.Optional;
  */
 enum State {
     READY(FOLLOW, SWITCH, OPEN_SOURCE, REFUSE,
-            "The target is empty, or an etcd with a beginning of the source's history.",
+            "The target is empty, or is an etcd that holds an earlier state of the source.",
             "Run `follow`, and then `switch`."),
 
     FOLLOWING(FOLLOW, SWITCH, OPEN_SOURCE, REFUSE,
-            "The target follows the source.",
+            "The target is replicating the source.",
             "Keep `follow` running, and run `switch`."),
 
     CLOSED(FOLLOW, SWITCH, OPEN_SOURCE, REFUSE,
-            "A switch has closed the source, and is not decided.",
-            "Keep `follow` running, and run `switch`. To give up, run `switch --abort`."),
+            "A switch has blocked writes on the source, but has not committed yet.",
+            "Keep `follow` running, and run `switch`. To cancel the switch, run `switch --abort`."),
 
     DECIDED(WAIT, FINISH, REFUSE, FINISH,
-            "A switch to the target has been decided, but is not finished.",
+            "A switch to the target has committed and cannot be aborted, but is not finished.",
             "Run `switch`."),
 
     SWITCHED(NOTHING, NOTHING, REFUSE, NOTHING,
-            "A switch to the target has been decided and finished.",
-            "Point the clients at the target. To go back, run `swapped follow`, and then `swapped switch`."),
+            "A switch to the target has committed and finished.",
+            "Point the clients at the target. To roll back, run `swapped follow`, and then `swapped switch`."),
 
     REOPENED(REFUSE, FINISH, REFUSE, REFUSE,
-            "Both are open after a switch. The target has all keys of the source.",
-            "Run `switch` at once, which closes the source again."),
+            "Both clusters accept writes, because the source was unblocked after a switch. The target still has"
+                    + " all of the source's keys.",
+            "Run `switch` at once, which blocks writes on the source again."),
 
     SWITCHED_THE_OTHER_WAY(FOLLOW, SWITCH, NOTHING, REFUSE,
             "The last switch went from the target to the source.",
-            "To go back, run `follow`, and then `switch`."),
+            "To roll back, run `follow`, and then `switch`."),
 
     FOLLOWING_THE_OTHER_WAY(REFUSE, REFUSE, REFUSE, REFUSE,
-            "The source follows the target.",
-            "You may have swapped the endpoints. To go on, keep `swapped follow` running, and run `swapped switch`."),
+            "Replication runs in the opposite direction, from the target to the source.",
+            "You may have swapped the endpoints. To continue in that direction, keep `swapped follow` running, and"
+                    + " run `swapped switch`."),
 
     CLOSED_THE_OTHER_WAY(REFUSE, REFUSE, REFUSE, REFUSE,
             "A switch from the target to the source is not finished.",
@@ -57,42 +59,45 @@ enum State {
 
     DIVERGED(REFUSE, FINISH_IF_FORCED, REFUSE, REFUSE,
             "One cluster was restored or emptied, or both have accepted writes.",
-            "Delete nothing, and save a snapshot of each. To go on with the target, run `switch --force`. To go on "
-                    + "with the source, run `swapped switch --force`."),
+            "Delete nothing, and save a snapshot of each cluster. To continue with the target, run `switch"
+                    + " --force`. To continue with the source, run `swapped switch --force`."),
 
     UNPROVEN(REFUSE, FINISH_IF_FORCED, OPEN_SOURCE, REFUSE,
-            "The histories cannot be compared, and nothing shows that the source was not restored.",
-            "If the source was restored, it lacks writes: to go on with the target, run `switch --force`. If you are "
-                    + "sure that the source has all writes of the target, run `follow --trust-revision N`."
-                    + " To go on with the source alone, run `switch --abort`."),
+            "The histories cannot be compared, so a restore of the source from a backup cannot be ruled out.",
+            "If the source was restored, it is missing writes: to continue with the target, run `switch --force`. If you are "
+                    + "sure that the source has every write that the target has, run `follow --trust-revision N`."
+                    + " To continue with the source alone, run `switch --abort`."),
 
     OUTDATED(REFUSE, FINISH_IF_FORCED, OPEN_SOURCE, REFUSE,
-            "The source has compacted past an etcd target.",
-            "If the source was restored, it lacks writes: to go on with the target, run `switch --force`. Otherwise "
-                    + "keep the target's data directory, restore a snapshot of the source into a new one, and run `follow`."),
+            "The source has compacted revisions that the etcd target still needs.",
+            "If the source was restored, it is missing writes: to continue with the target, run `switch --force`. Otherwise "
+                    + "keep the target's data directory, restore a snapshot of the source into a new directory,"
+                    + " and run `follow`."),
 
     OWN_USERS(REFUSE, REFUSE, OPEN_SOURCE, REFUSE,
-            "A move would delete users or roles of the target, or turn its authentication off.",
+            "The migration would delete users or roles of the target, or turn its authentication off.",
             "You may have swapped the endpoints. Otherwise set up the same users and roles at the source, or remove "
                     + "them at the target."),
 
     UNRELATED(REFUSE, FINISH_IF_FORCED, REFUSE, REFUSE,
-            "The target has keys of its own, and no move links the two.",
-            "You may have swapped the endpoints: see `swapped check`. Otherwise keep the target's data, and move to a "
-                    + "new cluster."),
+            "The target has keys of its own, and no migration links the two clusters.",
+            "You may have swapped the endpoints: try `swapped check`. Otherwise keep the target's data, and"
+                    + " migrate to a new, empty cluster."),
 
     TIED_ELSEWHERE(REFUSE, REFUSE, REFUSE, REFUSE,
-            "One of them is closed by a move with a third cluster.",
-            "Check the endpoints. If that cluster is lost for good, name it as the source and the closed one as the "
+            "A migration with a third cluster has blocked writes on the source or the target.",
+            "Check the endpoints. If the third cluster is permanently lost, name it as the source and the blocked cluster as the "
                     + "target, and switch with --without-source."),
 
     SOURCE_SILENT(WAIT, WAIT, WAIT, OPEN_TARGET,
-            "Only the target answers.",
-            "Start the source, or correct its flags. If it is lost for good, run `switch --without-source`."),
+            "The target responds, but the source does not.",
+            "Start the source, or correct the connection flags. If the source is permanently lost, run `switch"
+                    + " --without-source`."),
 
     TARGET_SILENT(WAIT, WAIT, WAIT, WAIT,
-            "The target does not answer.",
-            "Start the target, or correct its flags. If it is lost for good and the source is closed, run `swapped "
+            "The target does not respond.",
+            "Start the target, or correct the connection flags. If the target is permanently lost and writes on"
+                    + " the source are blocked, run `swapped "
                     + "switch --without-source`.");
 
     /** {@code check} passes if this is {@link Action#FOLLOW}. */

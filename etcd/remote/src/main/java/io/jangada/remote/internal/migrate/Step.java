@@ -61,7 +61,7 @@ record Step(Revision revision, Writes writes) {
         for (int next = 0; lease == 0 && next < events.size();) {
             if (writes.getOpsCount() == OPS_MAX && target.isJangada()) {
                 throw new NeedsSnapshot("revision " + revision.number() + " needs more than "
-                        + OPS_MAX + " operations");
+                        + OPS_MAX + " operations, too many to replay in one request");
             }
             List<Event> run = longestRun(events.subList(next, events.size()), isRange);
             writes.addOps(run.size() == 1 ? op(run.getFirst()) : deletion(run));

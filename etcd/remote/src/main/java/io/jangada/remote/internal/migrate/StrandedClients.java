@@ -22,8 +22,8 @@ record StrandedClients(Move move) {
                 .filter(one -> !source.isJangada()
                         && source.client().get(one, "/v2/members").isPresent())
                 .findFirst()
-                .map(one -> "the source serves the v2 API (--enable-v2). Its keys do not move, and the switch does not stop their"
-                        + " writers: see " + one
+                .map(one -> "the source serves the v2 API (--enable-v2). The v2 keys are not migrated, and the"
+                        + " switch does not block v2 writes: see " + one
                         + "/v2/keys, and move those clients to the v3 API first");
     }
 
@@ -71,7 +71,7 @@ record StrandedClients(Move move) {
                         .filter(ignored -> target.isJangada()
                                 && target.standby().getIgnoresCertificateUsers()))
                 .map(place -> place
-                        + " takes no user from a certificate: start each of its members with --client-cert-auth,"
+                        + " does not authenticate users by client certificate: start each of its members with --client-cert-auth,"
                         + " and connect with a --dest-cert that has a common name");
     }
 

@@ -55,7 +55,7 @@ public final class Switch {
                 requireSwitched(Look.again(move).as(State.DIVERGED, look.evidence()));
                 move.progress().say("the target is open for writes. Point the clients at it.");
                 move.progress().say(
-                        "Keep the data of the source: it may have writes that the target lacks.");
+                        "Keep the source's data: it may have writes that the target does not have.");
             } else {
                 report(finish(look, action));
             }
@@ -72,7 +72,7 @@ public final class Switch {
             if (look.state().ofAbort == Action.OPEN_SOURCE) {
                 access.openSource(look);
                 throw Attempt.notSwitched(Look.again(move).told().source(),
-                        "the decision has failed");
+                        "the switch could not be committed; run this command again");
             }
             Look finished = finish(look, look.state().ofSwitch);
             if (!move.sourceUsers().stamp().equals(pause.users())) { // No fence stops such changes.
@@ -107,7 +107,7 @@ public final class Switch {
 
     private Look requireSwitched(Look look) {
         if (look.told().source().isOpen()) {
-            throw Calls.notYet("somebody has opened the source again");
+            throw Calls.notYet("a different process has enabled writes on the source again");
         }
         requireOpen(move.target(), look.target());
         return look;
@@ -124,10 +124,11 @@ public final class Switch {
         if (!look.evidence().isEmpty()) {
             move.progress().say(look.evidence());
         }
-        move.progress().say("the target is open for writes. What is left:");
-        move.progress().say("1. Point the clients at the target, before their leases run out.");
+        move.progress().say("the target is open for writes. Next steps:");
+        move.progress().say("1. Point the clients at the target before their leases expire.");
         move.progress().say(
-                "2. Stop the source, which still answers reads with old data. Or let it follow the target, as the way back.");
+                "2. Stop the source, which still serves stale reads. Or, to allow a rollback, run \"migrate"
+                        + " follow\" with the endpoints exchanged.");
     }
 
     /** Reopens the source after a switch that was interrupted. */
@@ -156,7 +157,8 @@ public final class Switch {
             Standing target = Standing.of(move.target());
             if (target.isFenced() && !target.record().hasSourceMembers()) {
                 throw CommandFailure.error(Look.describe(move.target(), Optional.of(target))
-                        + ", so another cluster may accept writes in its place. Name that one with --endpoints, even if it is lost");
+                        + ", so another cluster may accept writes in its place. Name that cluster with"
+                        + " --endpoints, even if it is lost");
             }
             return target.record().getSourceMembers().getEndpointsList();
         });
@@ -177,13 +179,13 @@ public final class Switch {
             Action action = look.state().withoutSource;
             if (action == Action.REFUSE) {
                 throw CommandFailure.error(
-                        "--without-source is for a source that is lost or stopped, but this one answers, and "
+                        "--without-source is for a source that is lost or stopped, but the source responds, and "
                                 + look.source().access() + ". " + look.advice());
             } else if (action != Action.OPEN_TARGET) {
                 report(finish(look, action));
             } else if (TLS_FAILURE.matcher(look.evidence()).find()) {
                 throw CommandFailure.error(look.evidence()
-                        + ". So the source may run: correct its TLS flags, or stop it");
+                        + ". This is a TLS error, so the source may still be running: correct the TLS flags, or stop the source");
             } else if (isLost.isExpired()) {
                 openTarget(look);
             } else {
@@ -203,13 +205,14 @@ public final class Switch {
         requireOpen(target, after);
         if (!target.isJangada() && EtcdGuard.lacksWriters(target)) {
             move.progress().say(
-                    "no role of the target can write, except root. If an earlier release of this command has taken those"
-                            + " rights, grant them again.");
+                    "no role of the target can write, except root. If an earlier release of this command removed"
+                            + " the write permissions, grant them again.");
         }
         move.progress().say("the target is open for writes, at revision " + after.revision() + ". "
                 + (wasOpen
-                        ? "It was open before, so check that it has your data."
+                        ? "It already accepted writes before this command, so check that it has your data."
                         : look.spelledOut(
-                                "It lacks the writes that it had not received. If the source comes back, keep its clients away, and run `switch`.")));
+                                "Any writes that had not been replicated from the source are missing. If the"
+                                        + " source comes back, keep its clients away, and run `switch`.")));
     }
 }

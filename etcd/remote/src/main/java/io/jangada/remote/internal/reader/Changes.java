@@ -178,7 +178,7 @@ public final class Changes
             case PUT -> true;
             case DELETE -> false;
             case UNRECOGNIZED -> throw CommandFailure
-                    .error("the source has sent an event of the unknown type "
+                    .error("the source has sent a watch event of the unknown type "
                             + event.getTypeValue());
         };
     }
@@ -284,7 +284,7 @@ public final class Changes
             end(compacted(side, received + 1));
         } else if (response.getCanceled()) {
             end(Calls.failure(Status.ABORTED,
-                    "the " + side + " has ended the watch: " + response.getCancelReason()));
+                    "the " + side + " cancelled the watch: " + response.getCancelReason()));
         } else if (response.getCreated() && numbers.length == 0) {
             isCreated = true;
         } else if (!isFiltered && !Arrays.equals(numbers,
@@ -310,7 +310,8 @@ public final class Changes
         } catch (IOException failed) {
             hasFullSpool = true;
             end(Calls.notYet(
-                    "cannot keep more events in --temp-dir: " + FileErrors.message(failed)));
+                    "cannot buffer more watch events in --temp-dir: "
+                            + FileErrors.message(failed)));
         }
     }
 
@@ -335,7 +336,7 @@ public final class Changes
     @Override
     public void onCompleted() {
         ended.complete(true);
-        end(Calls.notYet("the " + side + " has ended the watch"));
+        end(Calls.notYet("the " + side + " closed the watch stream"));
     }
 
     private synchronized void end(RuntimeException why) {

@@ -127,11 +127,11 @@ public final class Side {
     private void requireOneCluster(List<Login> found) {
         if (found.stream().mapToLong(Login::clusterId).distinct().count() > 1) {
             throw CommandFailure.error("the endpoints of the "
-                    + name + " are not one cluster: " + found.stream()
+                    + name + " belong to different clusters: " + found.stream()
                             .map(one -> one.endpoint() + " is in cluster "
                                     + GoText.id(one.clusterId()))
                             .collect(Collectors.joining(", "))
-                    + ". Check them, and the members' --initial-cluster");
+                    + ". Check the endpoints, and the members' --initial-cluster");
         }
     }
 
@@ -139,8 +139,8 @@ public final class Side {
         List<String> reasons = client.unreachable();
         String waited = client.endpoints().isEmpty()
                 ? "its endpoints are unknown"
-                : "no voter at " + endpoints() + " has answered within --dial-timeout";
-        return Calls.notYet("no member of the " + name + " answers: "
+                : "no voting member at " + endpoints() + " responded within --dial-timeout";
+        return Calls.notYet("no member of the " + name + " responds: "
                 + (reasons.isEmpty() ? waited : String.join("; ", reasons)));
     }
 
@@ -149,7 +149,7 @@ public final class Side {
         member = Login
                 .at(name, client, member().endpoint(), member().connection(), nanos.getAsLong())
                 .orElseThrow(() -> Calls
-                        .notYet("the " + name + " does not answer at " + member().endpoint()));
+                        .notYet("the " + name + " does not respond at " + member().endpoint()));
     }
 
     /** Sends the next calls to the member {@code id}, if it answered at the last connection. */
@@ -238,7 +238,7 @@ public final class Side {
     }
 
     private Login member() {
-        return Objects.requireNonNull(member, "not connected");
+        return Objects.requireNonNull(member, "not connected to a member: call connect() first");
     }
 
     public String name() {
@@ -369,7 +369,7 @@ public final class Side {
         StandbyState state = StandbyGrpc.newBlockingStub(channel()).change(change.build());
         if (!state.getRefusal().isEmpty()) {
             throw Calls.failure(Status.FAILED_PRECONDITION,
-                    "the " + name + " refuses: " + state.getRefusal());
+                    "the " + name + " refused the migration request: " + state.getRefusal());
         }
         return state;
     }

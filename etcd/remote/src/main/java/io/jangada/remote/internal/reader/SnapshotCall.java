@@ -85,7 +85,9 @@ public record SnapshotCall(Channel member, Duration firstWait, Duration laterWai
             meter.show(bytes, bytes + last.getRemainingBytes());
         }
         if (!last.getBlob().equals(ByteString.copyFrom(out.getMessageDigest().digest()))) {
-            throw Calls.failure(Status.DATA_LOSS, "the snapshot does not have its SHA-256");
+            throw Calls.failure(Status.DATA_LOSS,
+                    "the received snapshot is incomplete or corrupt: its SHA-256"
+                            + " checksum does not match");
         }
         return new End(last.getBlob(), last.getVersion());
     }

@@ -31,7 +31,8 @@ public final class SnapshotSource {
     /** A member that is not corrupt. It is current unless its read has failed. */
     private record Checked(String endpoint, Channel channel, StatusResponse status, Status read) {
         String doubt() {
-            return endpoint + " cannot confirm its state with a quorum (" + Refusals.text(read)
+            return endpoint + " cannot confirm with a quorum that it is up to date ("
+                    + Refusals.text(read)
                     + ")";
         }
 
@@ -55,7 +56,8 @@ public final class SnapshotSource {
             member = check(client, client.endpoints().getFirst(), only);
         }
         if (!member.read().isOk()) {
-            warnings.accept(member.doubt() + ", so the snapshot may lack acknowledged writes");
+            warnings.accept(
+                    member.doubt() + ", so the snapshot may be missing acknowledged writes");
         }
         return SnapshotCall.to(member.channel(), member.status());
     }
@@ -101,7 +103,8 @@ public final class SnapshotSource {
             }
         }
         return others.stream().findFirst().orElseThrow(() -> Calls
-                .notYet("no member is current and healthy: " + String.join("; ", reasons)));
+                .notYet("no member is up to date and healthy enough to send a snapshot: "
+                        + String.join("; ", reasons)));
     }
 
     /* The status follows the read, so it has the newest alarms. Neither call writes to the log, whose disk may be full. */

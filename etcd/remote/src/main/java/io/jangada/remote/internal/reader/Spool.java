@@ -35,7 +35,8 @@ final class Spool implements AutoCloseable {
     /** If this fails, the earlier responses stay readable. */
     void add(Arrival arrival) throws IOException {
         if (writtenBytes >= bytesMax) {
-            throw new IOException("they exceed " + GoText.size(bytesMax));
+            throw new IOException(
+                    "the buffered events exceed the limit of " + GoText.size(bytesMax));
         }
         var out = new DataOutputStream(Channels.newOutputStream(file.position(writtenBytes)));
         arrival.response().writeDelimitedTo(out);

@@ -62,7 +62,9 @@ public final class UserReader {
         side.revision(); // The member may lag.
         return side.metric("etcd_debugging_auth_revision").orElseThrow(() -> Calls.failure(
                 Status.NOT_FOUND,
-                "the " + side.name() + " does not tell etcd_debugging_auth_revision at /metrics"));
+                "the " + side.name()
+                        + " does not report etcd_debugging_auth_revision at /metrics on its client"
+                        + " port; with etcd 3.4, this command needs that metric to detect user changes"));
     }
 
     private boolean checksPasswords() {

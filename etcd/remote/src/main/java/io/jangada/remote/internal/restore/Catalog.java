@@ -49,11 +49,13 @@ public final class Catalog {
         List<Chain> all = files.chains();
         if (all.isEmpty()) {
             throw CommandFailure.error(files.destination()
-                    + " has no backup: it lacks folders such as " + FileName.folder(1));
+                    + " has no backup: it contains no backup files in a directory such as "
+                    + FileName.folder(1));
         }
         if (only != 0) {
-            throw CommandFailure.error(files.destination() + " has no chain " + only + ", only "
-                    + all.stream().map(Chain::number).toList());
+            throw CommandFailure.error(
+                    files.destination() + " has no chain " + only + "; the available chains are "
+                            + all.stream().map(Chain::number).toList());
         }
         return new Catalog(files, moments, all);
     }
@@ -115,7 +117,9 @@ public final class Catalog {
         }
         if (found.size() > 1) {
             throw CommandFailure.error(
-                    moments.text(moment) + " is ambiguous. Choose a chain with --chain:",
+                    moments.text(moment)
+                            + " is ambiguous, because the backup holds more than one history. Choose"
+                            + " a chain with --chain:",
                     Stream.concat(choices(coverages(found)).stream(), choice.doubts().stream())
                             .toList());
         }
@@ -143,9 +147,10 @@ public final class Catalog {
         return CommandFailure.error("the backup does not cover " + moments.text(moment)
                 + (moment instanceof Moment.AtTime time
                         && all.stream().anyMatch(one -> endsShortlyBefore(one, time))
-                                ? ". The backup of an idle cluster ends up to two minutes early. If it still runs, retry with this time"
-                                        + " in two minutes. For its last recorded state, use --at latest:"
-                                : ". Choose with --at and --chain:"),
+                                ? ". The backup of an idle cluster can be up to two minutes behind the clock. If"
+                                        + " \"backup run\" is still running, retry with this time in two minutes."
+                                        + " For the last recorded state, use --at latest:"
+                                : ". Use --at and --chain to choose from these ranges:"),
                 choices(all));
     }
 

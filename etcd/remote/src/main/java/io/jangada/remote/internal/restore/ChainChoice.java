@@ -109,7 +109,8 @@ final class ChainChoice {
             if (older.last().isPresent() && Kinship.of(older, branch.get(i)) == Kinship.UNKNOWN) {
                 return Optional.of("assuming that chain " + branch.get(i).number()
                         + " continues chain " + older.number()
-                        + ", because release 0.5.0 did not record the source. If it is from a drill, use --chain "
+                        + ", because release 0.5.0 did not record enough to verify that. If the newer chain is"
+                        + " from a test restore, use --chain "
                         + older.number());
             }
         }

@@ -106,8 +106,9 @@ public record Moments(Clock clock, LocalZone localZone) {
 
     private Moment time(String typed, Matcher parts) {
         if (parts.group(3) == null && !localZone.isExact()) {
-            throw refusal(typed, "is a local time, but this command cannot read the rules in TZ."
-                    + " Add an offset such as -05:00, or set TZ to a name such as Europe/Berlin");
+            throw refusal(typed,
+                    "is a local time, but this command cannot read the time zone rules in the TZ variable."
+                            + " Add an offset such as -05:00, or set TZ to a name such as Europe/Berlin");
         }
         ZoneId zone = parts.group(3) == null
                 ? localZone.id()

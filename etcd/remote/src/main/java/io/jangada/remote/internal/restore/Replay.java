@@ -109,12 +109,13 @@ final class Replay {
                 && time.millis() > Math.max(next.getEarliestMillis(),
                         span.start().getTimeMillis())) {
             throw CommandFailure.error(moments.text(moment)
-                    + " is ambiguous: the backup did not follow the cluster from "
+                    + " is ambiguous: the backup was not receiving changes from "
                     + moments.text(next.getEarliestMillis()) + " to "
                     + moments.text(next.getTimeMillis())
-                    + ", so it has those revisions without their times. Choose another time, or --at "
+                    + ", so it does not know when the revisions in that interval were written. Choose a different"
+                    + " time or a revision number: --at "
                     + revision
-                    + " for the last state that is certainly older, or a later revision");
+                    + " is the last revision known to be older");
         }
     }
 

@@ -30,14 +30,14 @@ record Succession(Chain older, Chain newer) {
             // Two commands can record one cluster, so these chains may overlap.
             return end(older).getRevision() <= end(newer).getRevision()
                     ? Optional.empty()
-                    : because("it ends at a lower revision");
+                    : because("the newer chain ends at a lower revision");
         }
         if (kinship == Kinship.OTHER) {
-            return because("its cluster has another ID or other addresses");
+            return because("they were recorded from clusters with different IDs or addresses");
         }
         if (kinship == Kinship.SAME_ADDRESS || start().getDivergedChain() == older.number()
                 || start().getRevision() < end(older).getRevision()) {
-            return because("its cluster was restored, copied or emptied");
+            return because("the cluster was restored, copied or emptied in between");
         }
         if (mayOverlap()) {
             return because("both may have been recording at the same time");

@@ -63,7 +63,9 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
                 tryToRestore(newest.chain(), span.get());
             } else {
                 problems.add(
-                        "chain " + newest.chain().number() + " cannot restore its latest moment");
+                        "chain " + newest.chain().number()
+                                + " cannot be restored to its latest state, because a"
+                                + " required file is missing or unusable");
             }
         }
         return new Result(catalog, List.copyOf(problems));
@@ -89,7 +91,8 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
         chain.damage().stream().filter(one -> one.file().number() >= first).forEach(kept::exclude);
         List<String> problems = kept.files().isEmpty() ? all : kept.problems();
         all.stream().filter(one -> !problems.contains(one)).forEach(
-                one -> files.progress().say("warning: before the retained history, " + one));
+                one -> files.progress()
+                        .say("warning: in files that are older than the retained history, " + one));
         return problems;
     }
 
@@ -129,7 +132,8 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
         Sets.difference(chain.numbers(Kind.SNAPSHOT), chain.numbers(Kind.MANIFEST))
                 .forEach(number -> files.progress()
                         .say("warning: " + new FileName(chain.number(), number, Kind.SNAPSHOT)
-                                + " has no intact manifest, so no restore uses it"));
+                                + " has no intact manifest file, so restores ignore this snapshot; \"backup run\""
+                                + " may still be writing it, or may have been killed"));
     }
 
     private void tryToRestore(Chain chain, Span span) throws IOException {

@@ -58,9 +58,10 @@ final class BackupHistory {
         coverages = catalog.coverages();
         isNamed = chain != 0;
         if (!isNamed && coverages.stream().noneMatch(one -> one.cluster() == cluster.clusterId())) {
-            throw CommandFailure.error(files.destination() + " has no chain of this cluster, "
+            throw CommandFailure.error(files.destination()
+                    + " has no backup with this cluster's ID, "
                     + GoText.id(cluster.clusterId())
-                    + ". If it is the right backup, as after a restore, choose a chain with --chain:",
+                    + ". A restore can change the ID. If this is the right backup, choose a chain with --chain:",
                     coverages.stream().flatMap(one -> catalog.describe(one).stream()).toList());
         }
     }
@@ -81,7 +82,7 @@ final class BackupHistory {
         Optional<String> doubt = doubt(coverage);
         if (doubt.isPresent() && !isNamed) {
             throw CommandFailure.error(
-                    doubt.get() + ". If it is the right one, add --chain " + chain.number() + ":",
+                    doubt.get() + ". If it is the right chain, add --chain " + chain.number() + ":",
                     catalog.describe(coverage));
         }
         doubt.ifPresent(this::warn);
@@ -150,10 +151,12 @@ final class BackupHistory {
         String chain = "chain " + coverage.chain().number();
         if (coverage.cluster() != cluster.clusterId()) {
             return Optional.of(chain + " is of cluster " + GoText.id(coverage.cluster())
-                    + ", and this is cluster " + GoText.id(cluster.clusterId()));
+                    + ", but this command is connected to cluster "
+                    + GoText.id(cluster.clusterId()));
         }
         return doubts.computeIfAbsent(coverage.chain(), this::prove)
-                .map(doubt -> chain + " may have another history: " + doubt.text());
+                .map(doubt -> chain + " may have another history than this cluster: "
+                        + doubt.text());
     }
 
     private Optional<Doubt> prove(Chain chain) {

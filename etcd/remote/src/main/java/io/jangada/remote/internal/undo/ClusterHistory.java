@@ -102,8 +102,8 @@ final class ClusterHistory {
                 notes.accept("The list is incomplete: " + Calls.text(ended) + ".");
             }
             if (after > 1) {
-                notes.accept("The cluster lists the deletions after revision " + after
-                        + ". Only a backup lists older ones.");
+                notes.accept("The cluster's history was searched only after revision " + after
+                        + ". Older deletions can be listed only from a backup.");
             }
             if (!tellsProgress) {
                 notes.accept(side.product()

@@ -52,7 +52,7 @@ final class DeletionList {
         if (count == 0) {
             out.accept("found no deletion");
         } else if (count >= countMax) {
-            out.accept("For older deletions, list more than " + countMax + " with --limit.");
+            out.accept("To see older deletions, set --limit to more than " + countMax + ".");
         }
         if (awaitsNamespace) {
             out.accept("Found no deletion of the Namespace itself.");

@@ -82,7 +82,7 @@ final class KeyFile implements AutoCloseable {
     }
 
     static CommandFailure failure(Path tempDir, IOException failed) {
-        return CommandFailure.error("cannot keep the keys in --temp-dir " + tempDir + ": "
+        return CommandFailure.error("cannot buffer the keys in --temp-dir " + tempDir + ": "
                 + FileErrors.message(failed));
     }
 

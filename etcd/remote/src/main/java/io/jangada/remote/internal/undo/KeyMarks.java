@@ -88,7 +88,8 @@ final class KeyMarks implements AutoCloseable {
             ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
             while (slot.hasRemaining()) {
                 if (file.read(slot, position + slot.position()) < 0) {
-                    throw new EOFException("the file ends before byte " + position);
+                    throw new EOFException(
+                            "the temporary file is truncated before byte " + position);
                 }
             }
             byte marks = slot.get(HASH_BYTES);

@@ -34,7 +34,8 @@ public final class KubernetesNamespace {
     public KubernetesNamespace(String prefix, String name) {
         if (!DNS_LABEL.matcher(name).matches()) {
             throw CommandFailure.badArguments("--kubernetes-namespace " + GoText.quoted(name)
-                    + " is not a namespace's name: use 1 to 63 lowercase letters, digits and inner hyphens");
+                    + " is not a valid namespace name: use 1 to 63 lowercase letters, digits and hyphens, with no"
+                    + " hyphen at either end");
         }
         String root = prefix.replaceFirst("/$", "");
         range = new Range(ByteText.encode(root + "/"), ByteText.encode(root + "0"));
@@ -69,7 +70,7 @@ public final class KubernetesNamespace {
     void requireNotTerminating(LiveKeys cluster) {
         if (isTerminating(cluster)) {
             throw CommandFailure.error("nothing was written: the namespace is still terminating."
-                    + " Stop kube-controller-manager, and repeat the command with --overwrite");
+                    + " Stop kube-controller-manager, and rerun the command with --overwrite");
         }
     }
 

@@ -104,7 +104,8 @@ final class LiveKeys {
         side.connect();
         if (side.clusterId() != clusterId || side.revision() < seenRevision) {
             throw CommandFailure
-                    .error("the cluster was restored or replaced while this command ran");
+                    .error("the cluster was restored or replaced while this command was running; check the"
+                            + " endpoints, and list the deletions again");
         }
         isConnected = true;
     }

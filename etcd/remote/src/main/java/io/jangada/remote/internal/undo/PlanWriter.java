@@ -48,7 +48,7 @@ final class PlanWriter {
                             ? Calls.text(call)
                             : String.valueOf(failed.getMessage()),
                     List.of("At least " + writtenCount + " of " + Tally.keys(plan.count())
-                            + " are back. To continue, repeat the command with the plan's revision as --at."));
+                            + " were restored. To continue, rerun the command with the plan's revision as --at."));
         }
     }
 

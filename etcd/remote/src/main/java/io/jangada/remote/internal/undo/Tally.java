@@ -61,7 +61,7 @@ final class Tally {
         if (fate != Fate.PUT_BACK || count(fate) <= PUT_BACK_NAMED_MAX) {
             out.accept(line(fate, key));
         } else if (count(fate) == PUT_BACK_NAMED_MAX + 1) {
-            out.accept("  " + fate.words + ": more keys, which the plan only counts");
+            out.accept("  " + fate.words + ": more keys, which are counted below but not listed");
         }
     }
 
@@ -102,15 +102,15 @@ final class Tally {
         }
         if (count(Fate.DELETED_AGAIN) > 0) {
             problems.add("skipped " + keys(count(Fate.DELETED_AGAIN))
-                    + " that a client wrote and deleted again. To revive those, repeat the command with --ignore-history");
+                    + " that a client wrote and deleted again. To restore those too, rerun the command with --ignore-history");
         }
         if (count(Fate.CONFLICT) > 0) {
             problems.add("kept the later writes to " + keys(count(Fate.CONFLICT))
-                    + ". To replace those, repeat the command with --overwrite");
+                    + ". To replace those, rerun the command with --overwrite");
         }
-        String heading = problems.isEmpty() ? "" : "not all keys are back: ";
+        String heading = problems.isEmpty() ? "" : "not all keys were restored: ";
         if (count(Fate.RACED) > 0) {
-            problems.add("revived " + keys(count(Fate.RACED))
+            problems.add("restored " + keys(count(Fate.RACED))
                     + " that a client had just written and deleted. Delete those if they should stay deleted");
         }
         if (!problems.isEmpty()) {

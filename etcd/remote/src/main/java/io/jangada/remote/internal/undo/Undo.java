@@ -181,7 +181,8 @@ public final class Undo {
                             .revision()
                             + ". Its value, written at revision " + key.getModRevision()
                             + ", is encrypted or in an unknown format",
-                    List.of("Kubernetes writes the Namespace before it deletes the first object, and again later.",
+                    List.of("When Kubernetes deletes a namespace, it writes the Namespace object once before it"
+                            + " deletes the contents, and again later.",
                             "Choose an --at before the first of those writes, and add --assume-active."));
         }
         return origin;
@@ -237,8 +238,9 @@ public final class Undo {
         return CommandFailure.error("nothing was written: " + gap, List.of(
                 backup == null
                         ? "If a backup has the later revisions, add --backup."
-                        : "If \"backup run\" is only behind, wait for it and repeat the command.",
-                "To write this plan, add --allow-gaps. It may revive keys that were deleted on purpose in the unknown revisions."));
+                        : "If \"backup run\" is only behind, wait for it and rerun the command.",
+                "To write this plan, add --allow-gaps. This may restore keys that were deleted on purpose in the"
+                        + " revisions that could not be read."));
     }
 
     private void write(KeyFile plan, LaterWrites later, Tally tally, BooleanSupplier confirmation) {
@@ -258,7 +260,7 @@ public final class Undo {
     private Origin readHistory(Moment moment, KeyFile past) {
         if (!(moment instanceof Moment.AtRevision(long revision))) {
             throw withChoices(
-                    "the cluster's history has no times: give --at a revision, or add --backup");
+                    "the cluster's history has no timestamps: pass a revision to --at, or add --backup");
         }
         long current = cluster.call(Side::revision);
         if (revision > current) {
@@ -281,7 +283,7 @@ public final class Undo {
                     lines::add)
                     .finish();
         } catch (StatusRuntimeException failed) {
-            lines.add("cannot list them: " + Calls.text(failed));
+            lines.add("cannot list the deletions: " + Calls.text(failed));
         }
         prefixHint().ifPresent(lines::add);
         if (backup != null) {
@@ -292,7 +294,8 @@ public final class Undo {
 
     private Optional<String> prefixHint() {
         return cluster.range().end().isEmpty()
-                ? Optional.of("This is for one key. Add --prefix for all keys that begin with it.")
+                ? Optional.of(
+                        "Only this exact key was searched. Add --prefix for all keys that start with it.")
                 : Optional.empty();
     }
 }

@@ -22,7 +22,7 @@ class HistoryRecordTest {
             0, 30, 5, false, 30, ''
             0,  2, 5, true,   2, ''
             3, 30, 5, false,  3, from 30d to 3d
-            3, 30, 5, true,  30, never shortens
+            3, 30, 5, true,  30, does not shorten
             40, 30, 5, true, 40, from 30d to 40d
             0,  0, 0, true,   0, keeping all files
             3,  0, 5, true,   0, keeping all files

@@ -40,7 +40,7 @@ class SegmentFormatTest {
     void findsAChangeUnderValidCompression() {
         assertThatThrownBy(() -> Segment.unpack(FILE,
                 file("00000001" + MESSAGE.replace("09", "08"), "00000001" + MESSAGE)))
-                .hasMessage(FILE + " is damaged: its SHA-256 is wrong");
+                .hasMessage(FILE + " is corrupt: its SHA-256 checksum does not match");
     }
 
     @Test
@@ -52,7 +52,8 @@ class SegmentFormatTest {
                         () -> Segment.unpack(FILE, packed.substring(0, length)))
                         .isInstanceOf(DamagedFileException.class));
         assertThatThrownBy(() -> Segment.unpack(new FileName(1, 3, FileName.Kind.SEGMENT), packed))
-                .hasMessageEndingWith("has the content of " + FILE);
+                .hasMessageEndingWith("has the content of " + FILE
+                        + ", so it may have been renamed or copied");
     }
 
     @Test

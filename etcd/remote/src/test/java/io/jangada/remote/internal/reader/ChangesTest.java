@@ -50,7 +50,7 @@ class ChangesTest {
             assertThat(changes.after(9, 100, NOW)).extracting(Revision::number)
                     .containsExactly(10L);
             assertThatThrownBy(() -> changes.after(10, 100, NOW))
-                    .hasMessageContaining("has ended the watch");
+                    .hasMessageContaining("closed the watch stream");
         }
     }
 
@@ -116,7 +116,7 @@ class ChangesTest {
             assertThat(changes.continues(3)).isFalse();
             assertThatThrownBy(() -> changes.after(3, 100, NOW))
                     .hasMessage(
-                            "UNAVAILABLE: cannot keep more events in --temp-dir: they exceed 2.0 kB");
+                            "UNAVAILABLE: cannot buffer more watch events in --temp-dir: the buffered events exceed the limit of 2.0 kB");
         }
     }
 

@@ -39,7 +39,7 @@ class SnapshotSourceTest {
         assertThat(id(SnapshotSource.preferringFollower(side))).isEqualTo(1);
         leader.close();
         assertThatThrownBy(() -> SnapshotSource.preferringFollower(side)).hasMessageContainingAll(
-                "no member is current and healthy", leader.endpoint(),
+                "no member is up to date and healthy", leader.endpoint(),
                 second.endpoint() + " cannot confirm", "CORRUPT");
     }
 

@@ -91,7 +91,7 @@ class ChainChoiceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"drill, 6, other addresses", "production, 2, was restored"})
+    @CsvSource({"drill, 6, different IDs or addresses", "production, 2, was restored"})
     void identityExposesACopyThatBeganAfterProductionDied(String endpoint, long term, String reason)
             throws IOException {
         production.with(source("production", 5)).append(1, 1);
@@ -116,8 +116,9 @@ class ChainChoiceTest {
 
         assertThat(new Verification(backup.files, new Moments(Clock.systemUTC()), tempDir).run(0)
                 .problems())
-                .contains("chain 1 cannot restore its latest moment",
-                        "chain 2 cannot restore its latest moment");
+                .contains(
+                        "chain 1 cannot be restored to its latest state, because a required file is missing or unusable",
+                        "chain 2 cannot be restored to its latest state, because a required file is missing or unusable");
         assertThat(backup.lines).anyMatch(line -> line.contains("needs --chain"));
     }
 

@@ -26,7 +26,7 @@ final class CredentialErrors {
         Throwable cause = Throwables.getRootCause(failure);
         String text = Strings.nullToEmpty(cause.getMessage());
         if (cause instanceof SdkServiceException refused) {
-            return "the server answers HTTP " + refused.statusCode();
+            return "the server returned HTTP " + refused.statusCode();
         }
         if (cause instanceof ClassNotFoundException) {
             return "profiles of \"aws login\" and \"aws sso login\" are not supported; use credential_process or keys";

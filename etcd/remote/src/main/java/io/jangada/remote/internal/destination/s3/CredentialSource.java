@@ -115,12 +115,12 @@ record CredentialSource(String name, Supplier<AwsCredentialsProvider> providers)
                         .isPresent())
                 .filter(setting -> !"default".equals(setting.getStringValueOrThrow()))
                 .findFirst().map(setting -> setting.environmentVariable()
-                        + " is set, but gives no credentials; using " + name);
+                        + " is set, but provides no credentials; using " + name);
     }
 
     /** Names this source and the reason. The result has no cause, because the SDK's messages may quote secrets. */
     SdkClientException failure(RuntimeException failed) {
-        String message = name + " gives no credentials: " + CredentialErrors.reason(failed);
+        String message = name + " provided no credentials: " + CredentialErrors.reason(failed);
         return SdkClientException.create(name.equals(INSTANCE)
                 ? "found no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE; "
                         + message

@@ -30,8 +30,8 @@ public record S3Address(String bucket, String prefix) {
         List<String> folders = names.subList(1, names.size());
         if (!BUCKET.matcher(names.getFirst()).matches()) {
             throw CommandFailure.badArguments("DEST is " + quoted(url)
-                    + ", but a bucket's name has 3 to 255 letters, digits, dots or hyphens;"
-                    + " a server belongs in --s3-endpoint");
+                    + ", but a bucket name must have 3 to 255 letters, digits, dots or hyphens;"
+                    + " to name a server, use --s3-endpoint");
         }
         if (names.getFirst().endsWith("--x-s3")) {
             throw CommandFailure.badArguments("DEST is " + quoted(url)
@@ -39,7 +39,7 @@ public record S3Address(String bucket, String prefix) {
         }
         if (folders.stream().anyMatch(BAD_FOLDER.asMatchPredicate())) {
             throw CommandFailure.badArguments("DEST is " + quoted(url)
-                    + ", but a prefix has no \"//\", \"/./\", \"/../\", \"?\" or control character");
+                    + ", but the prefix must not contain \"//\", \"/./\", \"/../\", \"?\" or control characters");
         }
         return new S3Address(names.getFirst(),
                 folders.isEmpty() ? "" : String.join("/", folders) + "/");

@@ -19,7 +19,7 @@ public record S3Encryption(@Nullable String algorithm, @Nullable String kmsKeyId
     public static S3Encryption parse(String algorithm, String kmsKeyId) {
         var flag = new S3Settings.Value("--s3-sse", algorithm);
         if (!List.of("", "AES256", KMS, "aws:kms:dsse").contains(algorithm)) {
-            throw flag.refused("not AES256, aws:kms or aws:kms:dsse");
+            throw flag.refused("but must be AES256, aws:kms or aws:kms:dsse");
         }
         if (kmsKeyId.isEmpty()) {
             return new S3Encryption(Strings.emptyToNull(algorithm), null);
@@ -29,7 +29,7 @@ public record S3Encryption(@Nullable String algorithm, @Nullable String kmsKeyId
         }
         if (!kmsKeyId.matches("\\p{Graph}+")) {
             throw new S3Settings.Value("--s3-kms-key-id", kmsKeyId)
-                    .refused("not the ID, ARN or alias of a key");
+                    .refused("but must be the ID, ARN or alias of a KMS key");
         }
         return new S3Encryption(algorithm.isEmpty() ? KMS : algorithm, kmsKeyId);
     }

@@ -28,7 +28,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 /** Turns the SDK's failures into those of a destination. A message has no request ID, so a lasting failure is reported once. */
 final class S3Errors {
     static final String READ = "s3:GetObject";
-    static final String NOT_S3 = "the response is not valid S3 (see --s3-endpoint)";
+    static final String NOT_S3 = "the server did not send a valid S3 response (check --s3-endpoint)";
 
     private static final int HTTP_INSUFFICIENT_STORAGE = 507;
     /** Other KMS errors, such as throttling, are transient. */
@@ -110,7 +110,7 @@ final class S3Errors {
             case UnknownHostException unknown -> "cannot resolve " + unknown.getMessage();
             case NoSuchFileException missing -> missing.getFile() + " does not exist";
             case CertPathBuilderException ignored ->
-                "the server's certificate has an unknown CA (see --s3-cacert and AWS_CA_BUNDLE)";
+                "the server's certificate is signed by an unknown CA (see --s3-cacert and AWS_CA_BUNDLE)";
             case XMLStreamException ignored -> NOT_S3;
             default -> FileErrors.message(cause);
         };
@@ -125,10 +125,11 @@ final class S3Errors {
         if (region.isPresent() && (status / 100 == 3
                 || "IllegalLocationConstraintException".equals(details.errorCode())
                 || "AuthorizationHeaderMalformed".equals(details.errorCode()))) {
-            return TerminalText.line("it needs --s3-region " + region.get());
+            return TerminalText
+                    .line("the bucket is in a different region; use --s3-region " + region.get());
         }
         if (details.errorCode() == null) {
-            return "the server answers HTTP " + status;
+            return "the server returned HTTP " + status;
         }
         return TerminalText.line(details.errorCode()
                 + (details.errorMessage() == null

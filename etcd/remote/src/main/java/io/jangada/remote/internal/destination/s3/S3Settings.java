@@ -44,7 +44,7 @@ public record S3Settings(String endpoint, String region, String caFile, String a
             } catch (URISyntaxException ignored) {
                 // Its message would show a password.
             }
-            throw refused("not http://HOST[:PORT] or https://HOST[:PORT]");
+            throw refused("but must be http://HOST[:PORT] or https://HOST[:PORT]");
         }
 
         CommandFailure refused(String reason) {
@@ -58,7 +58,7 @@ public record S3Settings(String endpoint, String region, String caFile, String a
                 .or(() -> variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")).map(value -> {
                     if (value.text().contains("@")) {
                         throw value.refused(
-                                "but keys belong in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+                                "but must not contain credentials; put them in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
                     }
                     return value.url();
                 });
@@ -68,7 +68,7 @@ public record S3Settings(String endpoint, String region, String caFile, String a
         return flag("--s3-region", region).or(() -> variable("AWS_REGION", "AWS_DEFAULT_REGION"))
                 .map(value -> {
                     if (!value.text().matches("\\p{Alnum}[-\\p{Alnum}]*")) {
-                        throw value.refused("not a region such as eu-west-1");
+                        throw value.refused("but must be a region such as eu-west-1");
                     }
                     return value.text();
                 });
@@ -83,7 +83,7 @@ public record S3Settings(String endpoint, String region, String caFile, String a
         }
         if (!addressingStyle.matches("path|virtual|auto")) {
             throw new Value("--s3-addressing-style", addressingStyle)
-                    .refused("not path, virtual or auto");
+                    .refused("but must be path, virtual or auto");
         }
         return addressingStyle;
     }

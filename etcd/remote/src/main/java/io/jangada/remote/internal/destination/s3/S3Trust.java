@@ -50,11 +50,11 @@ final class S3Trust {
             List<Certificate> all = List
                     .copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
             if (all.isEmpty()) {
-                throw file.refused("an empty file");
+                throw file.refused("but that file is empty");
             }
             return all;
         } catch (GeneralSecurityException ignored) {
-            throw file.refused("not a file of PEM certificates");
+            throw file.refused("but must be a file of PEM certificates");
         } catch (IOException unreadable) {
             throw CommandFailure.badArguments(
                     "cannot read " + file.source() + " " + FileErrors.message(unreadable));

@@ -59,7 +59,7 @@ class BucketCredentialsTest {
 
         assertThatThrownBy(destination::folders)
                 .hasMessageEndingWith(
-                        "AWS_WEB_IDENTITY_TOKEN_FILE gives no credentials: StsFailure: bad: ***");
+                        "AWS_WEB_IDENTITY_TOKEN_FILE provided no credentials: StsFailure: bad: ***");
         cloud.sts = working;
         destination.folders();
         destination.folders();
@@ -74,7 +74,8 @@ class BucketCredentialsTest {
         System.setProperty("aws.profile", "ops");
 
         assertThat(CredentialSource.configured().warning())
-                .contains("AWS_PROFILE is set, but gives no credentials; using the instance role");
+                .contains(
+                        "AWS_PROFILE is set, but provides no credentials; using the instance role");
 
         useWebIdentity();
         assertThat(CredentialSource.configured().warning()).isEmpty();
@@ -138,10 +139,10 @@ class BucketCredentialsTest {
         "[profile ops]|sso_session = a|sso_account_id = 1|sso_role_name = b, are not supported",
         "[profile ops]|credential_process = echo hidden, not valid JSON",
         "[profile ops]|credential_process = echo hidden >&2 && exit 3, exited with code 3",
-        "[profile ops]|aws_secret_access_key = hidden, the profile \"ops\" gives no",
+        "[profile ops]|aws_secret_access_key = hidden, the profile \"ops\" provided no",
         "[profile ops]|aws_secret_access_key hidden, profile file is invalid",
-        "[profile typo]|aws_secret_access_key = hidden, the profile \"ops\" gives no",
-        "[profile ops]|region = eu-west-1, the instance role gives no"})
+        "[profile typo]|aws_secret_access_key = hidden, the profile \"ops\" provided no",
+        "[profile ops]|region = eu-west-1, the instance role provided no"})
     void brokenProfileIsNamedWithoutSecrets(String lines, String words) throws IOException {
         System.setProperty("aws.profile", "ops");
         ScriptedCloud.useProfiles(folder, lines.replace('|', '\n'));
