@@ -126,7 +126,7 @@ class ChartIT {
             storage: {size: 8GB}                 | 8GB
             resources: {limit: {memory: 1Gi}}    | limit
             ports: {peers: 3000}                 | peers
-            ports: {peer: 2379}                  | ports must differ
+            ports: {peer: 2379}                  | ports.metrics must differ
             backup: {keep: 0}                    | keep
             backup: {schedule: "@daily"}         | needs backup.claimName
             restore: {file: x.db}                | need restore.claimName
@@ -143,7 +143,7 @@ class ChartIT {
             flags: [--config-file=/etc/etcd.yaml]             | remove the flag
             flags: [--discovery-srv=example.test]             | remove the flag
             restore: {fromMember: 0}                          | no claim data-release-name-0
-            restore: {fromMember: 3}                          | must be below members, 3
+            restore: {fromMember: 3}                          | must be below members, which is 3
             restore: {fromMember: 1, claimName: b}            | not both
             restore: {at: 10m}                                | restore.at needs
             restore: {at: 0, claimName: b}                    | minimum

@@ -115,7 +115,7 @@ class BackupOfEtcdIT {
         assertOneLine(128, "snapshot save requires exactly one argument", "save");
         assertOneLine(128, "--mark-compacted is required", "restore", file, "--bump-revision", "1");
         assertOneLine(128, "--mark-compacted is required", "restore", file, "--mark-compacted");
-        assertOneLine(128, "not in [0, ", "restore", file, "--bump-revision", "-1",
+        assertOneLine(128, "must be between 0 and ", "restore", file, "--bump-revision", "-1",
                 "--mark-compacted");
         assertOneLine(1, "there is no file " + target, "status", target);
         assertOneLine(5, "cannot save to " + target + "/x: NoSuchFileException", "save",
@@ -125,7 +125,7 @@ class BackupOfEtcdIT {
         byte[] bytes = Files.readAllBytes(snapshot);
         bytes[bytes.length / 3] ^= 4;
         Files.write(snapshot, bytes);
-        assertOneLine(1, "has changed since it was made", "verify", file);
+        assertOneLine(1, "was corrupted or modified after it was saved", "verify", file);
         assertOneLine(1, "Error: expected sha256 ", "restore", file, "--data-dir", target);
         assertThat(Path.of(target)).doesNotExist();
     }

@@ -35,7 +35,7 @@ class CertificateChangesTest {
     private static final String HOST = "127.0.0.1";
     private static final String OUTWARD = "certificates a new connection from m0 to m1 would fail";
     private static final String INWARD = "certificates a new connection from m1 to m0 would fail";
-    private static final String CONNECTED = "no connection between members fails";
+    private static final String CONNECTED = "no member reports a failed peer connection";
     private static final String DISCONNECTED = "is not connected to";
 
     private final Path folder;
@@ -89,8 +89,8 @@ class CertificateChangesTest {
                 Process shell = new ProcessBuilder("sh", "-ec", step)
                         .directory(folder.resolve(machine).toFile()).start();
                 assertThat(shell.waitFor()).as(step).isZero();
-                assertThat(run("doctor")).as(step).contains("2 of 2 answer")
-                        .doesNotContain(OUTWARD, INWARD, "no good");
+                assertThat(run("doctor")).as(step).contains("2 of 2 members respond")
+                        .doesNotContain(OUTWARD, INWARD, "cannot be loaded");
             }
         }
 

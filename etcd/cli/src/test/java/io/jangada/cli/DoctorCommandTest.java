@@ -57,7 +57,7 @@ class DoctorCommandTest {
     @Test
     void aBadLimitForTheLogIsAProblem() throws IOException {
         assertThat(problems(doctorServer("--max-wal-bytes=-1"))).singleElement().asString()
-                .contains("--max-wal-bytes is -1, below 0");
+                .contains("--max-wal-bytes is -1, must be at least 0");
     }
 
     @Test
@@ -141,7 +141,7 @@ class DoctorCommandTest {
                 .containsPattern("warning +certificates +the certificate .* expires at")
                 .containsPattern("warning +certificates +the CA CN=ours .* expires at");
         assertThat(problem(ours.mutual("named", "elsewhere"), ours))
-                .contains("is not for 127.0.0.1");
+                .contains("is not valid for 127.0.0.1");
         assertThat(problem(ours.expired("old", "127.0.0.1"), ours)).contains("expired");
         assertThat(problem(good, theirs)).contains("peers will refuse this member's certificate");
         assertThat(problems(

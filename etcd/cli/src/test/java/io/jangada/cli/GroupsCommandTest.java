@@ -87,7 +87,7 @@ class GroupsCommandTest {
     @CsvSource(delimiter = ';', textBlock = """
             list;                                                   --hosts and --cluster-id are required
             list --hosts http://localhost:1 --cluster-id 7;         must have the form HOST:PORT
-            list --hosts localhost:70000 --cluster-id 7;            port 70000 is not in
+            list --hosts localhost:70000 --cluster-id 7;            port 70000 must be between
             list --hosts localhost:1 --cluster-id seven;            must be a hexadecimal ID
             list --hosts localhost:1 --cluster-id 7 --timeout 0s;   timeout is PT0S
             list --hosts localhost:1 --cluster-id 7 --cert a.pem;   --cert and --key must be used together
@@ -95,7 +95,7 @@ class GroupsCommandTest {
             show;                                                   GROUP
             add 1 0 localhost:1;                                    member id 0 is reserved
             update 1 2 localhost;                                   must have the form HOST:PORT
-            recover 1 --confirm yes;                                is not the ID of a plan
+            recover 1 --confirm yes;                                is not a valid plan ID
             recover 1 --confirm 1-1-00000000 --member 2;            is not for member 2
             """)
     void badArgumentsGetOneLine(String arguments, String error) {

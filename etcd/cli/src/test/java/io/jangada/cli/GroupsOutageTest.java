@@ -78,7 +78,8 @@ class GroupsOutageTest {
         host(2).stop(5).join();
         assertThat(run(0, "list -w json")).contains("\"leader\":null", "voter-missing",
                 "no-majority", "\"survives\":0");
-        assertThat(run(0, "show 5")).contains(address(2), "no majority without the voters [2]");
+        assertThat(run(0, "show 5")).contains(address(2),
+                "no majority, because these voters are unavailable: [2]");
         String outdated = plan();
 
         start(2, GroupStart.NEW);
@@ -128,7 +129,7 @@ class GroupsOutageTest {
         host(2).stop(5).join();
         confirmed.complete(plan());
 
-        assertThat(run(1, "recover 5 --confirm " + confirmed.join())).contains("is recovered, but",
+        assertThat(run(1, "recover 5 --confirm " + confirmed.join())).contains("was recovered, but",
                 "the store is locked");
         assertThat(overlapping.join()).hasMessageContaining("still busy");
         awaitService(confirmed.join());
@@ -145,11 +146,12 @@ class GroupsOutageTest {
         await("show 5", "jangada groups declare-new 5");
         assertThat(run(1, "declare-new 6")).contains("no known host has started group 6");
         requireNonNull(services.get(2L)).close();
-        assertThat(run(1, "declare-new 5")).contains("a silent host may have its data");
+        assertThat(run(1, "declare-new 5"))
+                .contains("a host that did not respond may have its data");
         seeds.remove(service(2));
 
         String plan = planId(await("declare-new 5", "Members [2] would start to vote"));
-        assertThat(run(1, "declare-new 5 --confirm yes")).contains("is not the ID of a plan");
+        assertThat(run(1, "declare-new 5 --confirm yes")).contains("is not a valid plan ID");
         assertThat(run(1, "declare-new 5 --confirm 00000000")).contains("mistyped");
         assertThat(host(2).node(5).orElseThrow().status().votes()).isFalse();
         await("declare-new 5 -w json --confirm " + plan,

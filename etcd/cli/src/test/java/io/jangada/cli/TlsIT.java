@@ -131,7 +131,7 @@ class TlsIT {
         assertThat(jangada(List.of(), "get", "--command-timeout=1s", "--endpoints",
                 endpoint, "k").exitCode()).as("without TLS").isNotZero();
         assertThat(jangada(List.of("--cert", shown.get(3)), "get", "--endpoints", endpoint, "k")
-                .output()).contains("--cert and --key belong together");
+                .output()).contains("--cert and --key must be used together");
     }
 
     @Test
@@ -233,7 +233,7 @@ class TlsIT {
         Cluster.await("the new authority", 120,
                 () -> curl(member, client, "/health").contains("\"health\":\"true\""));
 
-        assertThat(member.logged()).contains("TLS files read again");
+        assertThat(member.logged()).contains("reloaded the TLS files");
     }
 
     private static List<String> shown(PeerTls client) {

@@ -84,13 +84,13 @@ class CheckpointSpaceTest {
             await(() -> follower.node().details().problems().isEmpty());
 
             follower.compact();
-            await(() -> follower.reports("to take a leader's snapshot"));
+            await(() -> follower.reports("to install a snapshot from the leader"));
             follower.node().takeSnapshot().get();
             await(() -> follower.node().details().problems().isEmpty());
 
             follower.compact();
             sendSnapshot(leader, follower);
-            await(() -> follower.reports("no room for a snapshot"));
+            await(() -> follower.reports("cannot accept a snapshot"));
             remount(follower.disk, size(COMPACTED_DISK));
             assertThat(follower.countAfter(leader)).isEqualTo(3);
             System.out.println("after a full compaction, the peak is " + follower.peak);

@@ -93,7 +93,7 @@ class FaultyMachineTest {
 
             assertThat(seen).containsExactly(GroupProblem.APPLY_HANGS, "hung=1 leads=false");
             assertThat(log.beginningWith("the state machine hangs")).singleElement().asString()
-                    .contains("the stack of the thread");
+                    .contains("stack trace of the hung state machine call, on thread");
             assertThat(cluster.node(hung).details().problems()).isEmpty();
         }
     }

@@ -51,9 +51,9 @@ class FirstStateTest {
                 peer.restart();
             }
             group.pass(10);
-            assertThat(right.problems(GroupProblem.MEMBERS_DIFFER)).contains("than the members 3.");
+            assertThat(right.problems(GroupProblem.MEMBERS_DIFFER)).contains("than members 3.");
             assertThat(stale.problems(GroupProblem.MEMBERS_DIFFER))
-                    .contains("than the members 1,2.");
+                    .contains("than members 1,2.");
 
             group.result(right.node().transferLeadership(right.id));
             group.result(right.node().membership().remove(stale.id));
@@ -86,7 +86,7 @@ class FirstStateTest {
             group.pass(5);
 
             assertThat(group.leader().problems(GroupProblem.MEMBERS_DIFFER))
-                    .contains("another first state");
+                    .contains("a different initial state");
         }
     }
 

@@ -144,7 +144,7 @@ class LogSpaceTest {
         hosts.cluster.disk(1).flipBit(segments().getFirst(), offset, 0);
 
         assertThat(peakBytesUnderLoad()).isGreaterThan(bound(2));
-        assertThatThrownBy(() -> hosts.start(1, config(ODD, 1))).hasMessageContaining("is damaged");
+        assertThatThrownBy(() -> hosts.start(1, config(ODD, 1))).hasMessageContaining("is corrupt");
 
         hosts.cluster.disk(1).flipBit(segments().getFirst(), offset, 0);
         hosts.start(1, config(ODD, 1));

@@ -89,7 +89,8 @@ class MistypedAddressesTest {
         try (LogLines lines = new LogLines()) {
             hosts.start(host, joining(3, member(1), OTHER));
             assertAllHave(member(4));
-            assertThat(lines.beginningWith("member 4 answers at 127.0.0.1:4, and not at [other:4]"))
+            assertThat(lines.beginningWith(
+                    "member 4 responds at 127.0.0.1:4, not at its configured address [other:4]"))
                     .hasSize(1);
         }
         restart(host);

@@ -100,8 +100,8 @@ class OneHistoryTest {
 
         restart(2, 3);
 
-        assertThat(problems(2)).contains("GroupStart.NEW begins no other one",
-                "let the leader add it");
+        assertThat(problems(2)).contains("GroupStart.NEW does not bootstrap it again",
+                "have the leader add this member");
         assertThat(takesWrites(2)).isFalse();
         hosts.done(node(1).membership().addVoter(Hosts.member(2), Cluster.LONG));
         hosts.awaitVote(2, GROUP);
@@ -132,7 +132,7 @@ class OneHistoryTest {
         hosts.pause();
 
         assertThat(node(4).status().term()).as("the term before any campaign").isOne();
-        assertThat(problems(4)).contains("destroy the group here, start it again");
+        assertThat(problems(4)).contains("destroy the group on this host, start it again");
         hosts.destroy(GROUP, 4, 5);
         hosts.begin(GROUP, 4, 5);
         restart(1);

@@ -86,7 +86,7 @@ class RepeatedCreationTest {
         for (int attempt = 0; attempt < 2; attempt++) {
             hosts.destroy(1, 3);
             hosts.start(3, ALL);
-            assertWaits(3, "member 3 has begun generation 1 (created empty) of group 1");
+            assertWaits(3, "member 3 bootstrapped generation 1 (created empty) of group 1");
         }
 
         assertThirdJoins();

@@ -20,6 +20,7 @@ class PagesTest {
         "README.md, library/raftnode/src/test/java/io/jangada/examples/ReplicatedCounterTest.java",
         "docs/library/embedding.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/README.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
+        "docs/library/many-groups.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/members.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/state-machine-faults.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/disasters.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",

@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
  */
 enum KnownDifference {
     /** A range with {@code keys_only}. */
-    KEYS_ONLY_LEASE("Range with `keys_only`", "has the lease of each key",
-            "has no leases, unless it is sorted by value") {
+    KEYS_ONLY_LEASE("Range with `keys_only`", "returns the lease ID of each key",
+            "omits the lease IDs, unless the range is sorted by value") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return call.toString().contains("keys_only: true")
@@ -45,7 +45,7 @@ enum KnownDifference {
         }
     },
     /** The hash_revision field in the answer to HashKV. */
-    HASH_REVISION("HashKV", "has no `hash_revision`", "has it") {
+    HASH_REVISION("HashKV", "does not return `hash_revision`", "returns `hash_revision`") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return equalAfter(message -> message instanceof HashKVResponse hash
@@ -56,7 +56,7 @@ enum KnownDifference {
     /** A hash at the compact revision. */
     HASH_AT_COMPACTION("HashKV of the compact revision",
             "`required revision has been compacted`",
-            "answers") {
+            "returns the hash") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return call.request() instanceof HashKVRequest hash && jangada.isOk()
@@ -66,9 +66,9 @@ enum KnownDifference {
         }
     },
     /** A transaction with two invalid operations. */
-    PUTS_CHECKED_FIRST("Txn with two impossible operations",
-            "names the first put",
-            "names the first of them") {
+    PUTS_CHECKED_FIRST("Txn in which both a range and a put would fail",
+            "returns the error of the put",
+            "returns the error of whichever comes first") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return call.request() instanceof TxnRequest && OF_PUTS.contains(etcd.text())
@@ -88,8 +88,8 @@ enum KnownDifference {
     },
     /** An error that 3.4 returns with its internal text. */
     ADMIN_ERRORS("HashKV without permission",
-            "`UNKNOWN`, `auth: ...`",
-            "the code of the error, `etcdserver: ...`") {
+            "returns the code `UNKNOWN` and the text `auth: ...`",
+            "returns the specific gRPC code and the text `etcdserver: ...`") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return call.request() instanceof HashKVRequest && etcd.code() == Status.Code.UNKNOWN
@@ -98,8 +98,8 @@ enum KnownDifference {
     },
     /** Calls to the lease service without a valid token, which 3.4 accepts. */
     LEASES_OF_NOBODY("Lease service without a valid token",
-            "answers, unless keys are concerned",
-            "refuses the token") {
+            "serves the request, unless it involves keys",
+            "refuses the request") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return LeaseGrpc.SERVICE_NAME.equals(call.method().getServiceName())
@@ -107,7 +107,8 @@ enum KnownDifference {
         }
     },
     /** The permissions of the role root. */
-    ROOTS_PERMISSIONS("RoleGet of `root`", "the permissions that were granted", "all keys") {
+    ROOTS_PERMISSIONS("RoleGet of `root`", "lists the permissions that were granted",
+            "lists one permission for all keys") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return call.request() instanceof AuthRoleGetRequest role
@@ -126,8 +127,8 @@ enum KnownDifference {
     PERMISSIONS_OF_ONE_KEY,
     /** Nested transactions. Only root sends them. */
     NESTED_TXNS("Txn with a nested transaction",
-            "ignores the permissions for the inner one",
-            "checks the permissions for all of it"),
+            "checks no permissions for the nested transaction",
+            "checks the permissions at every level"),
     /** Transactions that put keys with leases. Only root sends them. */
     TXN_PUTS_WITH_LEASES("Txn that puts a key with a lease",
             "checks the permission for this key",

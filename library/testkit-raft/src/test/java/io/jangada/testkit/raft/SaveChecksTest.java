@@ -33,7 +33,7 @@ class SaveChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"blank, has written nothing", "late, after its save had ended",
+    @CsvSource({"blank, wrote nothing", "late, after DirectoryState.save had finished",
         "overwrites, must not overwrite",
         "breaks its promise, must not overwrite", "ignores an empty load, must drop all old data",
         "reads the live state, as of the time of its call",

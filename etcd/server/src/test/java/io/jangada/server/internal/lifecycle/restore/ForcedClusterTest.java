@@ -205,7 +205,8 @@ class ForcedClusterTest {
         try (Machines machines = threeStopped()) {
             appendOwnChange(machines.config(0), ConfChangeTransition.AUTO,
                     ConfChangeType.REMOVE_NODE);
-            assertRefused(machines.config(0), "ends without it among the members");
+            assertRefused(machines.config(0),
+                    "is not part of the latest membership in its own log");
 
             Path one = machines.config(1).dataDir().resolve("member");
             new Quarantine(one, machines.config(1).walDir()).record(Quarantine.Step.DIFFERS,
