@@ -122,7 +122,7 @@ class EtcdClusterTest {
             return member.maxTxnOps(-1);
         });
         assertThatThrownBy(refused::start).isInstanceOf(StartException.class)
-                .hasMessage("--max-txn-ops is -1, below 0");
+                .hasMessage("--max-txn-ops is -1, must be at least 0");
         assertThat(folders).hasSize(1).noneMatch(Files::exists);
     }
 
