@@ -74,8 +74,10 @@ record Standing(long id, boolean isJangada, List<AlarmMember> alarms, StandbyRec
     /** The alarms that are no fences, in words. */
     List<String> otherAlarms() {
         return alarms.stream().filter(alarm -> !Fences.isFence(alarm))
-                .map(alarm -> "has a " + alarm.getAlarm() + " alarm on member "
-                        + GoText.id(alarm.getMemberID()))
+                .map(alarm -> "has a " + alarm.getAlarm() + " alarm"
+                        + (alarm.getMemberID() == 0
+                                ? ""
+                                : " on member " + GoText.id(alarm.getMemberID())))
                 .toList();
     }
 

@@ -20,10 +20,12 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
     private static final String RESTORED = "The two members do not come from the same snapshot restore or"
             + " --force-new-cluster. Stop the members that have the wrong data.";
     private static final String MIXED_TLS = "Use https peer URLs and certificates on all members, or on none.";
+    private static final String WRONG_URL = "Correct the peer URL: jangada member update ID --peer-urls=URL";
     /** Words of a reason, and what helps then. The first match counts. */
     static final List<Map.Entry<String, String>> ADVICE = List.of(
             Map.entry("another member answers there",
-                    "Correct the peer URL: jangada member update ID --peer-urls=URL"),
+                    WRONG_URL),
+            Map.entry("is wanted, but this is", WRONG_URL),
             Map.entry("is not this member's cluster",
                     "One of the two members has the data or the token of a different cluster. Check the peer URL, --data-dir and"
                             + " --initial-cluster-token."),
@@ -34,7 +36,7 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
                             + " Otherwise correct the peer URL."),
             Map.entry("protocol versions", "Upgrade one version at a time."),
             Map.entry(OTHER_ORIGIN, RESTORED),
-            Map.entry("restored members has not started", "Start the other restored members."),
+            Map.entry("members has not started", "Start the other restored or imported members."),
             Map.entry("does not speak TLS", MIXED_TLS), Map.entry("may want TLS", MIXED_TLS),
             Map.entry("speaks TLS", MIXED_TLS), Map.entry("in the TLS handshake", MIXED_TLS),
             Map.entry("certificate is out of date",

@@ -21,6 +21,8 @@ import java.util.Map;
 public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
         List<AlarmMember> alarms, Map<Long, String> names) {
 
+    /** The ID in an alarm that names no member, as when no majority agrees on a hash. */
+    private static final long NO_MEMBER = 0;
     private static final int FULL_PERCENT = 80;
     private static final String FREE_SPACE = "Compact the history (jangada compaction REVISION), then"
             + " run jangada defrag --cluster; or raise --quota-backend-bytes.";
@@ -64,7 +66,7 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
                     "jangada migrate switch has blocked writes to this cluster",
                     "Run the switch again to finish it, or add --abort to keep using this cluster. Do not disarm the alarm.");
         }
-        String fact = alarm.getAlarm() + " on " + name(alarm.getMemberID());
+        String fact = alarm.getAlarm() + " on " + subject(alarm);
         if (alarm.getAlarm() == AlarmType.NOSPACE) {
             return Finding.problem(Check.ALARMS, fact + ": the cluster refuses writes",
                     FREE_SPACE + " Then run jangada alarm disarm.");
@@ -72,8 +74,13 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
         if (alarm.getAlarm() == AlarmType.UNRECOGNIZED) {
             return Finding.warning(Check.ALARMS,
                     "an alarm of the unknown type " + alarm.getAlarmValue() + " is raised on "
-                            + name(alarm.getMemberID()),
+                            + subject(alarm),
                     "Run jangada alarm disarm.");
+        }
+        if (alarm.getMemberID() == NO_MEMBER) {
+            return Finding.problem(Check.ALARMS,
+                    fact + ": the members' data differs, and no majority has the same data",
+                    "The corruption check cannot tell which member is correct. Keep all data directories, and restore a backup.");
         }
         return Finding.problem(Check.ALARMS,
                 fact + ": its data differs from the other members' data",
@@ -84,7 +91,10 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
                                 + " correct data. Keep all data directories, and restore a backup.");
     }
 
-    /* The alarm names member 0 if no majority agrees. */
+    private String subject(AlarmMember alarm) {
+        return alarm.getMemberID() == NO_MEMBER ? "the cluster" : name(alarm.getMemberID());
+    }
+
     private boolean canRebuild(long id) {
         long sound = names.keySet().stream()
                 .filter(other -> !names.getOrDefault(other, "").isEmpty() && alarms.stream()

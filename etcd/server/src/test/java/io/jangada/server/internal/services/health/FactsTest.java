@@ -100,6 +100,17 @@ class FactsTest {
         assertThat(advice()).contains("https");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            member 2 is wanted, but this is 3 | Correct the peer URL
+            a majority of the imported members has not started yet | Start the other
+            a majority of the restored members has not started yet | Start the other
+            """)
+    void refusalOfARunningPeerIsNotBlamedOnTheFirewall(String reason, String advice) {
+        member.peers = List.of(new PeerFacts("m2", "refused: " + reason, 3));
+        assertThat(advice()).startsWith(advice);
+    }
+
     @Test
     void peerOfAnotherOriginIsASplitBrain() {
         var refused = (Origin.Refused) Origin.PLAIN.forced(5).meet(1, 2, Origin.PLAIN.forced(6), 0);
@@ -221,6 +232,19 @@ class FactsTest {
                         adviceForCorrupt(Observed.NAMES, 1, 2),
                         adviceForCorrupt(Map.of(1L, "m1", 2L, "", 3L, ""), 1)))
                 .allMatch(advice -> advice.contains("Keep all data directories"));
+    }
+
+    @Test
+    void alarmWithoutAMemberNamesTheCluster() {
+        member.store = new StoreFacts(0, 0,
+                List.of(Observed.alarm(AlarmType.CORRUPT, 0), Observed.alarm(AlarmType.NOSPACE, 0),
+                        AlarmMember.newBuilder().setAlarmValue(7).build()),
+                Observed.NAMES);
+
+        assertThat(found()).containsExactly(
+                "problem alarms: CORRUPT on the cluster: the members' data differs, and no majority has the same data",
+                "problem alarms: NOSPACE on the cluster: the cluster refuses writes",
+                "warning alarms: an alarm of the unknown type 7 is raised on the cluster");
     }
 
     @Test
