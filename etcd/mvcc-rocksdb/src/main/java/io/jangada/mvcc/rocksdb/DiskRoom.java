@@ -199,8 +199,9 @@ final class DiskRoom {
         waiting++;
         if (waiting == 1) {
             LOGGER.log(Level.WARNING,
-                    "no room for the state on the disk: this member cannot apply entries until you"
-                            + " free some disk space: " + noRoom.getMessage());
+                    "no room for the state on the disk, this member applies nothing until there is: "
+                            + noRoom.getMessage()
+                            + " hint=\"the database's disk is full; free some space\"");
             listener.full(true);
         }
     }

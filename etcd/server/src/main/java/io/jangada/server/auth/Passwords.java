@@ -236,7 +236,8 @@ public final class Passwords implements AutoCloseable {
                 try {
                     task.run();
                 } catch (Throwable unexpected) {
-                    LOGGER.warn("request failed unexpectedly: please report this stack trace",
+                    LOGGER.warn(
+                            "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
                             unexpected);
                     failed.run();
                 }

@@ -237,14 +237,19 @@ public final class CorruptionChecker {
         for (long member : now) {
             if (!previous.contains(member)) {
                 LOGGER.error(
-                        "member has different data than the other members: alarm CORRUPT blocks all writes."
-                                + " For the remedy, see docs/server/durability.md#members-whose-data-differs"
-                                + " member={}",
-                        Long.toHexString(member));
+                        "member has different data than the other members: alarm CORRUPT member={} hint=\"{}\"",
+                        Long.toHexString(member), hint(member));
             }
         }
         previous = now;
         corrupt = now;
         named.accept(now.contains(memberId));
+    }
+
+    private static String hint(long member) {
+        String cause = member == 0
+                ? "no majority has the same hash, so the alarm names no member; "
+                : "";
+        return cause + "all writes fail: see docs/server/durability.md#members-whose-data-differs";
     }
 }

@@ -125,9 +125,10 @@ public final class Quota {
             return;
         }
         LOGGER.warn(
-                "database exceeds its quota, raising the NOSPACE alarm: compact the history or raise"
-                        + " --quota-backend-bytes, then run etcdctl alarm disarm quota-size-bytes={} db-size-bytes={}",
-                member.config().quotaBackendBytes(), member.store().dbSizeInUseBytes());
+                "database exceeds its quota quota-size-bytes={} db-size-bytes={} hint=\"{}\"",
+                member.config().quotaBackendBytes(), member.store().dbSizeInUseBytes(),
+                "the NOSPACE alarm blocks"
+                        + " writes: compact the history or raise --quota-backend-bytes, then run etcdctl alarm disarm");
         AlarmRequest alarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE)
                 .setMemberID(member.memberId()).setAlarm(AlarmType.NOSPACE).build();
         member.propose(Caller.MEMBER, InternalRaftRequest.newBuilder().setAlarm(alarm).build(),

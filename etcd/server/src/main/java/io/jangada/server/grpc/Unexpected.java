@@ -21,7 +21,8 @@ final class Unexpected {
             try {
                 work.run();
             } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-                LOGGER.warn("request failed unexpectedly: please report this stack trace",
+                LOGGER.warn(
+                        "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
                         unexpected);
                 answerInternal(out);
             }

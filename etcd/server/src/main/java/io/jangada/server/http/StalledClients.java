@@ -55,9 +55,9 @@ final class StalledClients extends ChannelInboundHandlerAdapter {
     private void dropStalled(ChannelHandlerContext context) {
         windows.stalled().forEach(stream -> {
             LOGGER.warn(
-                    "answer dropped from={} stream={} reason=\"the client stopped reading the response, so its"
-                            + " stream was reset\"",
-                    context.channel().remoteAddress(), stream.id());
+                    "answer dropped from={} stream={} reason=\"the client does not read it\" hint=\"{}\"",
+                    context.channel().remoteAddress(), stream.id(),
+                    "the client stopped reading a response, so the member reset the stream; check that client");
             windows.drop(stream);
         });
         later(context, () -> dropStalled(context));
@@ -95,8 +95,9 @@ final class StalledClients extends ChannelInboundHandlerAdapter {
             return;
         }
         LOGGER.warn(
-                "connection of a stalled client closed from={} reason=\"the client stopped reading responses\"",
-                context.channel().remoteAddress());
+                "connection of a stalled client closed from={} reason=\"it does not read\" hint=\"{}\"",
+                context.channel().remoteAddress(),
+                "the client stopped reading responses; check that client");
         var ignored = context.close();
     }
 }

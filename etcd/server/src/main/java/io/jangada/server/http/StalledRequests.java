@@ -63,7 +63,7 @@ final class StalledRequests extends IdleStateHandler {
                     context.channel().remoteAddress(),
                     event.state() == IdleState.READER_IDLE
                             ? "incomplete request"
-                            : "the client stopped reading the response");
+                            : "it does not read its answer");
             var ignored = context.close();
         }
     }

@@ -78,7 +78,8 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     }
 
     private void failed(Throwable unexpected) {
-        LOGGER.warn("request failed unexpectedly: please report this stack trace", unexpected);
+        LOGGER.warn("request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+                unexpected);
         end(Status.UNKNOWN.withCause(unexpected));
     }
 

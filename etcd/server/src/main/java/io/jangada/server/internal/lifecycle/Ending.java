@@ -97,7 +97,7 @@ final class Ending {
         }
         if (begins(State.FAILED)) {
             LOGGER.error(
-                    "member stopped by an unexpected failure: restart it, and report this stack trace",
+                    "member stopped by an unexpected failure hint=\"restart the member, and report this stack trace as a bug\"",
                     failure);
             end(failure);
         } else {

@@ -40,7 +40,8 @@ record RequestLoop(EventLoop loop) implements EventLoop {
             try {
                 task.run();
             } catch (RuntimeException unexpected) {
-                LOGGER.warn("request failed unexpectedly: please report this stack trace",
+                LOGGER.warn(
+                        "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
                         unexpected);
             }
         };

@@ -77,8 +77,7 @@ final class StateRepair {
         } catch (CorruptBackendException damaged) {
             requireOthers(earlierPeerUrls(), damaged);
             LOGGER.error(
-                    "the state cannot be read: the database is corrupt and will be rebuilt automatically;"
-                            + " check the disk",
+                    "the state cannot be read hint=\"the database is corrupt and will be rebuilt automatically; check the disk\"",
                     damaged);
             quarantine.setStateAside(earlierPeerUrls());
             opened = openOnce(backend, keyCacheBytes);

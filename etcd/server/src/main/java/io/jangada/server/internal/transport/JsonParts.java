@@ -76,7 +76,8 @@ final class JsonParts {
             }
         }, 1, TimeUnit.NANOSECONDS).addListener(done -> {
             if (!done.isSuccess() && !done.isCancelled()) {
-                LOGGER.warn("request failed unexpectedly: please report this stack trace",
+                LOGGER.warn(
+                        "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
                         done.cause());
                 call.reset();
             }

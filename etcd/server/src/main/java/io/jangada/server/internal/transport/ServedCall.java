@@ -143,7 +143,9 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
         } catch (StatusException refused) {
             fail(refused.getStatus());
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-            LOGGER.warn("request failed unexpectedly: please report this stack trace", unexpected);
+            LOGGER.warn(
+                    "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+                    unexpected);
             fail(Status.UNKNOWN
                     .withDescription("request failed unexpectedly: see the member's log"));
         } finally {
@@ -211,7 +213,9 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
         try (lifetime) {
             lastEvent.run();
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-            LOGGER.warn("request failed unexpectedly: please report this stack trace", unexpected);
+            LOGGER.warn(
+                    "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+                    unexpected);
         }
     }
 

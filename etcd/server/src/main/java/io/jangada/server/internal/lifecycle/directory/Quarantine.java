@@ -141,9 +141,10 @@ public final class Quarantine implements RebuildSteps {
     public void setStateAside(Map<Long, List<String>> urls) throws IOException {
         setAside("db");
         LOGGER.warn(
-                "the state is set aside: the corrupt database was renamed, and will be rebuilt from this"
-                        + " member's snapshot and log, or from the other members directory={}",
-                directory);
+                "the state is set aside and will be rebuilt from snapshots and log, here or on other members"
+                        + " directory={} hint=\"{}\"",
+                directory, "the corrupt database was renamed, and the"
+                        + " member rebuilds it automatically; check the disk");
         record(step == Step.UNPROVEN ? step : Step.REBUILDS, urls);
     }
 

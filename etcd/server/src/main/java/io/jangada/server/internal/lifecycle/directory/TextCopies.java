@@ -82,9 +82,9 @@ final class TextCopies implements TwoCopies.Layout<String> {
                         path(copy));
             } catch (IOException failed) {
                 LOGGER.warn(
-                        "one of two copies is missing or damaged, and rewriting this metadata file failed. The"
-                                + " member uses the intact copy; check the disk file={}",
-                        path(copy), failed);
+                        "one of two copies is missing or damaged file={} hint=\"{}\"", path(copy),
+                        "the member failed to rewrite this metadata file, and uses the intact copy; check the disk",
+                        failed);
             }
         }
     }

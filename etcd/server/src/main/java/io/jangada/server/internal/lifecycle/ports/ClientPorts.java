@@ -113,9 +113,9 @@ public final class ClientPorts implements AutoCloseable {
         int wanted = config.limits().connectionsMax();
         if (possible < wanted) {
             LOGGER.info(
-                    "clients may have {} connections, not {}: the open file limit is only {}. Raise it"
-                            + " (LimitNOFILE) to allow all of --max-client-connections",
-                    possible, wanted, descriptors.max());
+                    "clients may have {} connections, not {}: the process may open {} files hint=\"{}\"",
+                    possible, wanted, descriptors.max(),
+                    "raise the open file limit (LimitNOFILE) to allow as many connections as --max-client-connections");
         }
     }
 

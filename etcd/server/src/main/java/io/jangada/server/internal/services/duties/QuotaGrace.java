@@ -79,8 +79,8 @@ public final class QuotaGrace {
         if (wantedBytes > 0) {
             hasWarned = true;
             LOGGER.warn(
-                    "the quota is too small for the uncompressed size of the database, which counts toward the"
-                            + " quota since the upgrade. Writes are still accepted for now; raise"
+                    "the quota is too small for the uncompressed size of the database, which it counts since the"
+                            + " upgrade: writes go on for now; raise"
                             + " --quota-backend-bytes on all members to"
                             + " wanted-quota-bytes, or compact until half of the quota is free"
                             + " quota-size-bytes={} db-size-in-use-bytes={} wanted-quota-bytes={}",

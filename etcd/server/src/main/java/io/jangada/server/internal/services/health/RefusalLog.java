@@ -28,10 +28,9 @@ final class RefusalLog {
     void maybeWrite(long nowNanos, String mostRefused) {
         if (count > 0 && nowNanos - nextLineNanos >= 0) {
             logger.warn(
-                    "requests refused because of load; run jangada top to see the heaviest clients count={}"
-                            + " causes={} most-refused={}",
-                    count,
-                    String.join(",", causes), mostRefused);
+                    "requests refused because of load count={} causes={} most-refused={} hint=\"{}\"",
+                    count, String.join(",", causes), mostRefused,
+                    "run jangada top to see the heaviest clients");
             causes.clear();
             count = 0;
             nextLineNanos = nowNanos + GAP.toNanos();

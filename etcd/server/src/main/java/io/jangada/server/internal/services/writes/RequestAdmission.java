@@ -50,14 +50,14 @@ public record RequestAdmission(long ownBytes) {
     public void logRefusal(ReadView view) {
         int version = Applier.version(view);
         LOGGER.warn(
-                "a request needs more memory than a member has for it, and is refused: split the request,"
-                        + " increase the heap of smallest-member, or finish any rolling upgrade request=\"{}\""
-                        + " limit-bytes={} smallest-member={} cluster-version={}",
+                "a request needs more memory than a member has for it, and is refused request=\"{}\""
+                        + " limit-bytes={} smallest-member={} cluster-version={} hint=\"{}\"",
                 "a deletion or transaction", bytesMax(view),
                 Members.all(view).stream()
                         .min(Comparator.comparingLong(one -> EntryMemory.of(one, version)))
                         .map(smallest -> Long.toHexString(smallest.getID())).orElse("none"),
-                version);
+                version,
+                "split the request, increase the heap of the member in smallest-member, or finish any rolling upgrade");
     }
 
     long bytesMax(ReadView view) {
