@@ -191,7 +191,8 @@ public final class BoltReader {
         long bytes = (overflow + 1) * meta.pageBytes();
         if (id + overflow >= meta.pages() || bytes > Format.RUN_BYTES_MAX) {
             throw new BoltDamagedException(id,
-                    "its " + overflow + " overflow pages exceed the database's " + meta.pages()
+                    "the page's " + overflow + " overflow pages exceed the database's "
+                            + meta.pages()
                             + " pages, or the limit of " + Format.RUN_BYTES_MAX + " bytes");
         }
         for (long one = id; one <= id + overflow; one++) {

@@ -127,7 +127,7 @@ class BoltDamageTest {
     @Test
     void overflowBeyondTheFileIsRefused() throws IOException {
         file.write(ByteBuffer.wrap(new byte[]{-1, -1, -1, -1}), LEAF_FIRST * PAGE + 12);
-        refuses("page 3: its 4294967295 overflow pages");
+        refuses("page 3: the page's 4294967295 overflow pages");
     }
 
     @Test

@@ -63,7 +63,7 @@ class SmallHeapIT {
 
             small.environment("JANGADA_JAVA_OPTS", MemberProcess.JAVA_OPTIONS + " -Xmx64m");
             small.start();
-            small.awaitLogged("was admitted for a larger heap");
+            small.awaitLogged("may need more memory than this member's heap allows");
             small.kill();
             assertThat(small.logged()).as("a member keeps its own log").doesNotContain("set aside");
 

@@ -240,7 +240,7 @@ public final class ApplyBatch {
 
     private void checkLive() {
         if (ended) {
-            throw new IllegalStateException("the batch is already committed or closed");
+            throw new IllegalStateException("the write batch is already committed or closed");
         }
     }
 

@@ -51,7 +51,8 @@ public record KeyValue(ByteString key, long createRevision, long modRevision, lo
             writeTo(out);
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new IllegalStateException("internal error: cannot encode a key-value pair",
+            throw new IllegalStateException(
+                    "internal error: cannot encode a key-value pair; please report this bug",
                     impossible);
         }
         return UnsafeByteOperations.unsafeWrap(bytes);

@@ -46,7 +46,8 @@ public record Lease(long id, long ttlSeconds) {
             }
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new IllegalStateException("internal error: cannot encode a lease", impossible);
+            throw new IllegalStateException(
+                    "internal error: cannot encode a lease; please report this bug", impossible);
         }
         return UnsafeByteOperations.unsafeWrap(bytes);
     }

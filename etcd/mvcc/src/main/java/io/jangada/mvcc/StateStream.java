@@ -88,12 +88,14 @@ final class StateStream {
         int version = in.readInt();
         if (magic != MAGIC) {
             throw new IOException(
-                    "the snapshot is not a snapshot of the key-value store: its magic number is "
+                    "the snapshot does not have the key-value store's format: its magic number is "
                             + Integer.toHexString(magic));
         }
         if (version != VERSION) {
-            throw new IOException("the received state has version " + version
-                    + ", but this program reads version " + VERSION);
+            throw new IOException("the received snapshot has format version " + version
+                    + ", but this program reads version " + VERSION
+                    + ": run the same Jangada release as the"
+                    + " member that sent it");
         }
     }
 

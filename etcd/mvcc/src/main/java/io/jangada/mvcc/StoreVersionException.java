@@ -8,7 +8,8 @@ public final class StoreVersionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     StoreVersionException(long found, long known) {
-        super("the state is stored in format " + found + ", but this program reads format " + known
+        super("the database is stored in format " + found + ", but this program reads format "
+                + known
                 + ": run the Jangada release that wrote it");
     }
 }

@@ -69,7 +69,8 @@ final class StoredCounts {
             }
             out.flush();
         } catch (IOException impossible) {
-            throw new IllegalStateException("internal error: cannot encode the key statistics",
+            throw new IllegalStateException(
+                    "internal error: cannot encode the key statistics; please report this bug",
                     impossible);
         }
         return row.toByteString();

@@ -47,7 +47,8 @@ record Version(Link link, ByteString content) {
             stored.writeTo(out);
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new IllegalStateException("internal error: cannot encode a record of a key",
+            throw new IllegalStateException(
+                    "internal error: cannot encode a key revision for storage; please report this bug",
                     impossible);
         }
         return UnsafeByteOperations.unsafeWrap(row);
@@ -80,7 +81,8 @@ record Version(Link link, ByteString content) {
                     ^ crc(ByteBuffer.wrap(current, 0, current.length - Integer.BYTES)));
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new IllegalStateException("internal error: cannot encode a record of a key",
+            throw new IllegalStateException(
+                    "internal error: cannot encode a key revision for storage; please report this bug",
                     impossible);
         }
         return UnsafeByteOperations.unsafeWrap(current);
@@ -105,7 +107,7 @@ record Version(Link link, ByteString content) {
                                     ^ in.readFixed32());
         } catch (IOException | IllegalArgumentException malformed) {
             throw new CorruptStoreException(
-                    "cannot decode a key's record of " + row.size() + " bytes", malformed);
+                    "cannot decode a stored key revision of " + row.size() + " bytes", malformed);
         }
     }
 
@@ -162,7 +164,7 @@ record Version(Link link, ByteString content) {
             return new Version(link, row.substring(in.getTotalBytesRead()));
         } catch (IOException | IllegalArgumentException malformed) {
             throw new CorruptStoreException(
-                    "cannot decode a key's record of " + row.size() + " bytes", malformed);
+                    "cannot decode a stored key revision of " + row.size() + " bytes", malformed);
         }
     }
 
@@ -177,7 +179,8 @@ record Version(Link link, ByteString content) {
         }
         if (at >= head.size()) {
             throw new CorruptStoreException(
-                    "cannot decode the header of a key's record from its first " + head.size()
+                    "cannot decode the header of a stored key revision from its first "
+                            + head.size()
                             + " bytes");
         }
         return (head.byteAt(at) & 1) == 0;
@@ -194,7 +197,8 @@ record Version(Link link, ByteString content) {
             return readLink(head.newCodedInput());
         } catch (IOException | IllegalArgumentException malformed) {
             throw new CorruptStoreException(
-                    "cannot decode the header of a key's record from its first " + head.size()
+                    "cannot decode the header of a stored key revision from its first "
+                            + head.size()
                             + " bytes",
                     malformed);
         }
@@ -211,7 +215,7 @@ record Version(Link link, ByteString content) {
         }
         if (content.size() < LENGTH_BYTES) {
             throw new CorruptStoreException(
-                    "cannot decode a key's record of " + content.size() + " bytes");
+                    "cannot decode a stored key revision of " + content.size() + " bytes");
         }
         return content.substring(1).asReadOnlyByteBuffer().getInt();
     }
@@ -264,7 +268,8 @@ record Version(Link link, ByteString content) {
             return Optional.of(stored);
         } catch (IOException malformed) {
             throw new CorruptStoreException(
-                    "cannot decode a key's record of " + content.size() + " bytes", malformed);
+                    "cannot decode a stored key revision of " + content.size() + " bytes",
+                    malformed);
         }
     }
 

@@ -85,7 +85,8 @@ class DamagedStateTest {
         damage(directory, "CURRENT", "MANIFEST");
         assertThatThrownBy(() -> EtcdServer.start(config)).isInstanceOf(StartException.class)
                 .hasMessageContaining(
-                        "this member began alone, so it knows no peer to recover from: keep this"
+                        "this member began alone (as a single-member cluster), so it knows no peer to recover its"
+                                + " database from: keep this"
                                 + " data directory, and restore a backup");
         assertThat(directory.resolve("member/db.corrupt")).doesNotExist();
     }

@@ -186,7 +186,8 @@ public final class EtcdCluster implements AutoCloseable {
     public void passLeaseTime(Duration span) {
         if (span.isNegative()) {
             throw new IllegalArgumentException(
-                    "the lease time to pass is " + span + ", must not be negative");
+                    "the time by which to advance the leases is " + span
+                            + ", must not be negative");
         }
         leader().advanceLeases(span);
     }

@@ -140,7 +140,7 @@ class ConsolePageTest {
         Page page = pages.open(leader(), "flow", 1280, ColorScheme.LIGHT);
         page.locator("[data-box=Storage] button").focus();
         page.keyboard().press("Enter");
-        assertThat(page.locator(".caption")).containsText("raft only reads it");
+        assertThat(page.locator(".caption")).containsText("raft only reads them");
 
         Pages.button(page, "Request").click();
         assertThat(page.locator(".box.lit strong")).hasText(

@@ -106,7 +106,7 @@ class DataRightsTest {
 
         page.getByLabel("Search text").fill("o");
         button(page, "Show").click();
-        assertThat(page.getByText("Found 2 in all 2 keys.")).isVisible();
+        assertThat(page.getByText("Found 2 results in all 2 keys.")).isVisible();
         button(page, "Users and roles").click();
         assertThat(page.getByRole(AriaRole.ROWHEADER)).hasText(new String[]{"alice", "shop"});
         assertThat(button(page, "Delete")).hasCount(0);

@@ -203,7 +203,7 @@ class DataViewTest {
         Page page = open();
         assertThat(page.locator(".heads")).containsText("30,010 keys");
         assertThat(row(page, "small/")).hasText("small/225 B");
-        assertThat(row(page, "flat/")).containsText("30,000about 439 KiBfrom 100 keys");
+        assertThat(row(page, "flat/")).containsText("30,000about 439 KiBbased on 100 keys");
         assertThat(row(page, "large/")).containsText("from 1 key"); // Six exceed one answer.
         assertThat(page.locator(".node button .key"))
                 .hasText(new String[]{"flat/", "large/", "small", "small/", "small0"});
@@ -224,13 +224,14 @@ class DataViewTest {
         page.getByLabel("Search text").fill("9999");
         button(page, "Show").click();
         assertThat(button(page, "Search the rest")).isVisible();
-        assertThat(page.getByText("Found 2 in the first 21,300 of 30,010 keys.")).isVisible();
+        assertThat(page.getByText("Found 2 results in the first 21,300 of 30,010 keys."))
+                .isVisible();
         button(page, "Search the rest").click();
-        assertThat(page.getByText("Found 3 in all 30,010 keys.")).isVisible();
+        assertThat(page.getByText("Found 3 results in all 30,010 keys.")).isVisible();
 
         page.getByLabel("Search text").fill("flat/100");
         button(page, "Show").click();
-        assertThat(page.getByText("Found 50 in the first 50 of")).isVisible();
+        assertThat(page.getByText("Found 50 results in the first 50 of")).isVisible();
         button(page, "Search the rest").click();
         assertThat(page.locator(".hits li").nth(50)).hasText("flat/10050");
 
@@ -238,7 +239,7 @@ class DataViewTest {
         page.getByLabel("Search text").fill("needle");
         page.getByLabel("Search values too").check();
         button(page, "Show").click();
-        assertThat(page.getByText("Found 4 in all 4 keys.")).isVisible();
+        assertThat(page.getByText("Found 4 results in all 4 keys.")).isVisible();
         assertThat(ranges).isNotEmpty().allMatch(
                 range -> range.has("count_only") || range.get("limit").getAsInt() <= 5_000);
     }

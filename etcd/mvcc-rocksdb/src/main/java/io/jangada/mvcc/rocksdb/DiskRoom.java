@@ -210,7 +210,7 @@ final class DiskRoom {
         waiting--;
         if (waiting == 0) {
             LOGGER.log(Level.INFO,
-                    "this member is no longer waiting for free disk space to apply entries");
+                    "this member's database is no longer waiting for free disk space");
             listener.full(false);
         }
     }

@@ -109,7 +109,7 @@ final class NativeLibrary {
                 RocksDB.loadLibrary(List.of(folder.toString()));
                 return;
             } catch (IOException | UnsupportedOperationException | UnsatisfiedLinkError cause) {
-                LOGGER.log(Level.WARNING, "cannot reuse the unpacked rocksdb library, unpacking "
+                LOGGER.log(Level.WARNING, "cannot reuse the unpacked RocksDB library, unpacking "
                         + "it again: " + cause);
             }
         }

@@ -70,7 +70,7 @@ record RocksFailures(Path directory, Consumer<CorruptBackendException> corrupt) 
         try (FileInputStream file = new FileInputStream("")) {
             throw new IllegalStateException(
                     "internal error: opening a file with an empty name unexpectedly succeeded: "
-                            + file);
+                            + file + "; please report this bug");
         } catch (IOException expected) {
             String said = String.valueOf(expected.getMessage());
             int from = said.indexOf('(') + 1;

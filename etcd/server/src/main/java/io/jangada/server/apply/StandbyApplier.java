@@ -91,7 +91,7 @@ final class StandbyApplier {
             throws Refusal, MalformedHistoryException {
         if (!change.hasClaim() && !change.hasClose() && !change.hasTrial()) {
             require(record.getSource() != 0 && record.getSource() == change.getSource(),
-                    "the cluster is not a standby of this source cluster: check the endpoints");
+                    "the cluster is not a standby of the given source cluster: check the endpoints");
             require(Members.alarms(batch).isEmpty(),
                     "the cluster has an alarm: see etcdctl alarm list");
             require(record.getFilledTo().isEmpty() || change.hasFill() || change.hasLeases()
@@ -114,11 +114,11 @@ final class StandbyApplier {
             }
             case SOURCE_MEMBERS -> {
                 require(rules.hasSourceMembers(),
-                        "a member runs an earlier release that cannot store the source's member list");
+                        "a member runs an earlier release that cannot store the source's member list: upgrade all members");
                 record.setSourceMembers(change.getSourceMembers());
             }
             case STEP_NOT_SET -> throw new Refusal(
-                    "the request has no standby operation that this release supports");
+                    "this member's release does not support the requested standby operation");
         }
     }
 

@@ -55,7 +55,7 @@ public final class AuthImport {
         if (!holds) {
             throw new InvalidProtocolBufferException(
                     "the snapshot is corrupt: the key " + name.toStringUtf8() + " holds a " + what
-                            + " with a different name");
+                            + " whose name does not match that key");
         }
     }
 

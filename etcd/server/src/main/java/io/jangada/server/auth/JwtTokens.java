@@ -182,7 +182,7 @@ public final class JwtTokens implements Tokens {
         } catch (JOSEException broken) {
             throw new IllegalStateException(
                     "failed to sign a JWT with the priv-key of --auth-token, although the"
-                            + " key worked at startup",
+                            + " key worked at startup; please report this bug",
                     broken);
         }
     }

@@ -54,7 +54,9 @@ final class KnownPasswords {
             return mac.doFinal(password.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException(
-                    "this JDK does not provide the required algorithm " + ALGORITHM, impossible);
+                    "this JDK does not provide the required algorithm " + ALGORITHM
+                            + ": check its security providers",
+                    impossible);
         }
     }
 }

@@ -59,7 +59,8 @@ public final class SimpleTokens implements Tokens, AuthObserver {
                     .digest(letters.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(
-                    "this JDK does not provide the required algorithm SHA-256", impossible);
+                    "this JDK does not provide the required algorithm SHA-256: check its security providers",
+                    impossible);
         }
     }
 

@@ -264,7 +264,8 @@ final class EtcdLogReader {
         if (entryBytes > entryBytesMax) {
             throw new SnapshotRefusedException("etcd's write-ahead log has more than "
                     + entryBytesMax + " bytes of entries that its database lacks, a quarter of the"
-                    + " heap. The import must hold these unapplied entries in memory: start this member with a larger heap");
+                    + " heap. The import must hold these unapplied entries in memory, and may use only that much:"
+                    + " start this member with a larger heap");
         }
         entries.add(entry);
     }

@@ -75,7 +75,8 @@ public final class SnapshotFile implements AutoCloseable {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(
-                    "this JDK does not provide the required algorithm SHA-256", impossible);
+                    "this JDK does not provide the required algorithm SHA-256: check its security providers",
+                    impossible);
         }
     }
 

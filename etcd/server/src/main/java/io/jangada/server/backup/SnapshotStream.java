@@ -165,7 +165,9 @@ final class SnapshotStream {
         } else if (failure instanceof StatusRuntimeException known) {
             fail(known);
         } else {
-            LOGGER.warn("snapshot not sent: the client's backup request failed", failure);
+            LOGGER.warn(
+                    "snapshot not sent: the member failed to create or stream the backup that a client requested",
+                    failure);
             fail(Status.INTERNAL.withDescription("snapshot: " + failure.getMessage())
                     .asRuntimeException());
         }

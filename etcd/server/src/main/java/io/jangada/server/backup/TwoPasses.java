@@ -35,7 +35,7 @@ final class TwoPasses {
         if (content.write(sending) != bytes || !sending.head.equals(sizing.head)) {
             throw new IllegalStateException(
                     "internal error: the snapshot that was sent does not match its"
-                            + " precomputed size or header");
+                            + " precomputed size or header; please report this bug");
         }
     }
 

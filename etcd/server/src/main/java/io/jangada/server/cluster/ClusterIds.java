@@ -30,7 +30,8 @@ public final class ClusterIds {
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(bytes)).getLong();
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(
-                    "this JDK does not provide the required algorithm SHA-1", impossible);
+                    "this JDK does not provide the required algorithm SHA-1: check its security providers",
+                    impossible);
         }
     }
 }

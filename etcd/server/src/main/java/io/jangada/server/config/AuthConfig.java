@@ -62,7 +62,8 @@ public record AuthConfig(Token token, Duration simpleTtl, int bcryptCost) {
             if (equals <= 0 || options.put(part.substring(0, equals),
                     part.substring(equals + 1)) != null) {
                 throw new ConfigException(
-                        "--auth-token: \"" + part + "\" is not name=value, or is given twice");
+                        "--auth-token: \"" + part
+                                + "\" must have the form name=value, and each name may appear only once");
             }
         }
         Token kind = switch (parts.getFirst()) {

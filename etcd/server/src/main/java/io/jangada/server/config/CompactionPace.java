@@ -15,7 +15,7 @@ public record CompactionPace(int rowsMax, Duration pause) {
 
     public CompactionPace {
         if (rowsMax < 1 || pause.isNegative()) {
-            throw new IllegalArgumentException("invalid compaction pace: rowsMax (" + rowsMax
+            throw new IllegalArgumentException("invalid compaction settings: rowsMax (" + rowsMax
                     + ") must be positive, and pause (" + pause + ") must not be negative");
         }
     }

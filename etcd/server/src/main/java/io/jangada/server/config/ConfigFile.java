@@ -87,7 +87,7 @@ public record ConfigFile(Map<String, String> values, List<String> unknown) {
                     "--config-file " + file + " cannot be read: " + reason(file, unreadable));
         } catch (YAMLException malformed) {
             throw new ConfigException(
-                    "--config-file " + file + " is not YAML: " + GoYaml.reason(malformed));
+                    "--config-file " + file + " is not valid YAML: " + GoYaml.reason(malformed));
         }
         Reading reading = new Reading(new LinkedHashMap<>(), new ArrayList<>());
         if (content instanceof Map<?, ?> keys) {

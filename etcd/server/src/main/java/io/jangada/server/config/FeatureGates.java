@@ -35,7 +35,8 @@ record FeatureGates(Map<String, Boolean> values) {
             int equals = part.indexOf('=');
             if (equals <= 0) {
                 throw new ConfigException(
-                        "--feature-gates: \"" + part + "\" is not Name=true or Name=false");
+                        "--feature-gates: \"" + part
+                                + "\" must have the form Name=true or Name=false");
             }
             String name = part.substring(0, equals).strip();
             if (!KNOWN.contains(name)) {

@@ -14,7 +14,7 @@ public final class FlagTable {
     private static final String TABLE = """
             # General
             config-file | string | | used | Path of a YAML configuration file. If it is set, all other flags and environment variables are ignored.
-            version | bool | false | used | Prints the versions and exits.
+            version | bool | false | used | Prints version information and exits.
             # Member
             name | string | default | used | This member's name in --initial-cluster.
             data-dir | string | | used | Data directory. The default is NAME.etcd, where NAME is the value of --name.
@@ -22,7 +22,7 @@ public final class FlagTable {
             snapshot-count | unsigned | 10000 | used | Number of applied entries after which the member takes a snapshot and compacts its Raft log.
             heartbeat-interval | unsigned | 100 | used | Heartbeat interval in milliseconds.
             election-timeout | unsigned | 1000 | used | Election timeout in milliseconds. It must be at least 5 times --heartbeat-interval, and at most 50,000.
-            initial-election-tick-advance | bool | true | ignored | a member always starts its first election as early as is safe
+            initial-election-tick-advance | bool | true | ignored | a member always starts its first election as soon as it safely can
             listen-peer-urls | urls | http://localhost:2380 | used | Comma-separated URLs to listen on for traffic from other members.
             listen-client-urls | urls | http://localhost:2379 | used | Comma-separated URLs to listen on for gRPC and HTTP clients.
             listen-client-http-urls | urls | | used | URLs to listen on for HTTP clients only. If it is set, --listen-client-urls serves only gRPC.
@@ -49,7 +49,7 @@ public final class FlagTable {
             initial-advertise-peer-urls | urls | http://localhost:2380 | used | URLs at which the other members reach this member. They must match its entry in --initial-cluster.
             initial-cluster | string | | used | The initial members and their peer URLs, as NAME=URL,NAME=URL. The default is a cluster of only this member.
             initial-cluster-state | state | new | used | Use new to bootstrap a cluster, or existing to join a running one. Ignored if the member already has data.
-            initial-cluster-token | string | etcd-cluster | used | A unique name for a new cluster, so that clusters with the same peer URLs get different IDs.
+            initial-cluster-token | string | etcd-cluster | used | A unique name for a new cluster, so that clusters with the same peer URLs get different cluster IDs.
             advertise-client-urls | urls | http://localhost:2379 | used | URLs at which clients reach this member. Required if you set --listen-client-urls.
             discovery-token | string | | used | The new cluster's name in the discovery service.
             discovery-endpoints | string | | used | Comma-separated endpoints of the discovery service: another etcd, where new members find each other.
@@ -96,11 +96,11 @@ public final class FlagTable {
             cipher-suites | string | | used | Comma-separated TLS 1.2 cipher suites to allow, named as in etcd and Go. TLS 1.3 suites are always enabled.
             cors | string | * | used | Comma-separated origins allowed by CORS; * allows all.
             host-whitelist | string | * | used | Comma-separated names allowed in the Host header of plaintext HTTP requests; * allows all.
-            tls-min-version | string | TLS1.2 | used | Minimum version: TLS1.2 or TLS1.3.
-            tls-max-version | string | | used | Maximum version: TLS1.2 or TLS1.3.
+            tls-min-version | string | TLS1.2 | used | Minimum TLS version: TLS1.2 or TLS1.3.
+            tls-max-version | string | | used | Maximum TLS version: TLS1.2 or TLS1.3.
             # Auth
             auth-token | string | simple | used | Token type: simple, or jwt,sign-method=METHOD,pub-key=FILE,priv-key=FILE,ttl=TIME.
-            bcrypt-cost | unsigned | 10 | used | Password hashing cost; each increment doubles the time.
+            bcrypt-cost | unsigned | 10 | used | The bcrypt cost for hashing passwords. Each increment doubles the time that hashing takes.
             auth-token-ttl | unsigned | 300 | used | Seconds until an unused simple token expires.
             # Profiling and monitoring
             enable-pprof | bool | false | ignored | pprof is specific to Go; use a JVM profiler such as Flight Recorder
@@ -111,14 +111,14 @@ public final class FlagTable {
             log-outputs | string | default | used | Comma-separated log destinations: default (stderr), stderr, stdout or files.
             log-level | string | info | used | Lowest level to log: debug, info, warn, error, panic or fatal.
             log-format | string | json | used | Format of log lines: json, or console for plain text.
-            enable-log-rotation | bool | false | used | Enables log rotation; --log-outputs must name one file.
+            enable-log-rotation | bool | false | used | Enables log rotation. Exactly one of the --log-outputs must be a file.
             log-rotation-config-json | string | {"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false} | used | Log rotation settings. The file is rotated when it reaches maxsize MiB. Rotated files are kept for maxage days, up to maxbackups files; 0 means no limit. Set localtime to use local time in their names instead of UTC, and compress to gzip them.
             warning-unary-request-duration | duration | 300ms | used | If a unary request takes longer than this, the member logs a warning and keeps a trace of the request's steps.
             # Distributed tracing
             enable-distributed-tracing | bool | false | used | Exports OpenTelemetry spans for unary calls.
-            distributed-tracing-address | string | localhost:4317 | used | Collector address (OTLP over gRPC, plaintext by default).
-            distributed-tracing-service-name | string | etcd | used | Service name in spans.
-            distributed-tracing-instance-id | string | | used | Instance ID in spans; defaults to the member's name.
+            distributed-tracing-address | string | localhost:4317 | used | Address of the OpenTelemetry collector (OTLP over gRPC, plaintext by default).
+            distributed-tracing-service-name | string | etcd | used | Service name to report in OpenTelemetry spans.
+            distributed-tracing-instance-id | string | | used | Instance ID to report in OpenTelemetry spans; defaults to the member's name.
             distributed-tracing-sampling-rate | number | 0 | used | Number of calls to trace per million. If a client sends a traceparent header, the header decides whether its call is traced.
             # Features
             corrupt-check-time | duration | 0s | used | Interval between corruption checks across members; 0 disables them.
@@ -136,18 +136,18 @@ public final class FlagTable {
             force-new-cluster | bool | false | used | Forces a single-member cluster, keeping this member's data and IDs. Every start with this flag removes all other members.
             unsafe-no-fsync | bool | false | ignored | Jangada always fsyncs its write-ahead log
             # Only in Jangada
-            console | string | read-only | used | Mode of the web console at /console on the client port: off, read-only or on. The mode on also allows editing keys, leases and users.
-            console-cert-auth | bool | false | used | Logs console users in by their browser's client certificate; requires --client-cert-auth. Leave it off behind a proxy that presents its own certificate.
+            console | string | read-only | used | Mode of the web console at /console on the client port: off, read-only or on. With --console=on, you can also edit keys, leases and users.
+            console-cert-auth | bool | false | used | Authenticates web console users by their browser's client certificate; requires --client-cert-auth. Leave it off behind a proxy that presents its own certificate.
             client-cert-allowed-cn | string | | used | Comma-separated common names; a client certificate must match one of them. In a configuration file, use etcd's key allowed-cn under client-transport-security.
             max-client-connections | number | 32768 | used | Maximum client connections, subject to the open file limit. Excess connections are closed.
             max-waiting-ranges | number | 65536 | used | Maximum number of range and hash requests that may wait for a reader thread.
-            max-pending-response-bytes | number | 0 | used | Memory limit for large responses and watch events that clients have not read yet. Once half of it is in use, further ones wait. 0 means a quarter of the heap.
+            max-pending-response-bytes | number | 0 | used | Memory limit for large responses and watch events that clients have not read yet. Once half of this memory is in use, further large responses and events are delayed. 0 means a quarter of the heap.
             client-stall-timeout | duration | 1m | used | How long a client may stop reading a response before the member aborts the call; 0 disables the timeout.
-            max-stream-resets | number | 0 | used | Maximum number of calls that a client may cancel on one connection in 30 s before the member closes it; 0 means unlimited, as in etcd.
+            max-stream-resets | number | 0 | used | Maximum number of calls that a client may cancel on one connection in 30 s before the member closes the connection; 0 means unlimited, as in etcd.
             rate-limit-per-user | number | 0 | used | Maximum requests per second for each client; 0 means unlimited. A client is identified by its user name, or else by its certificate name, or else by its address.
             rate-limit-methods | string | | used | Maximum requests per second for individual methods, across all clients. Example: Range=1000,Put=500.
-            max-wal-bytes | number | 1073741824 | used | Maximum bytes of WAL kept for lagging members. A member that falls further behind receives a snapshot. The WAL uses more disk space than this value: see docs/reference/limits.md#the-log-on-the-disk.
-            corrupt-member-rebuild | bool | false | used | If a corruption check finds that this member's data differs from the majority's, rebuilds the member from its peers. The old data is renamed and kept.
+            max-wal-bytes | number | 1073741824 | used | Maximum bytes of WAL kept for lagging members. A member that falls further behind receives a snapshot. The WAL can use more disk space than this value, even if you set 0: see docs/reference/limits.md#the-log-on-the-disk.
+            corrupt-member-rebuild | bool | false | used | If a corruption check finds that this member's data differs from the majority's, the member rebuilds its data from its peers. The old data is renamed and kept.
             # Flags of earlier etcd versions
             initial-corrupt-check | bool | false | used | Refuses to start if this member's data differs from its peers'.
             compact-hash-check-enabled | bool | false | used | Compares the members' history hashes after each compaction.

@@ -13,7 +13,7 @@ final class RemovedFlags {
             + " discovery, and a new cluster can use --discovery-endpoints";
     private static final List<Flag> ALL = List.of(
             off("enable-v2", Flag.Kind.BOOL, "false",
-                    "there is no v2 API, so its clients must use v3"),
+                    "there is no v2 API, so clients must use the v3 API"),
             off("proxy", Flag.Kind.STRING, "off",
                     "there is no v2 proxy, and without the flag this process runs as a cluster member"),
             off("discovery", Flag.Kind.STRING, "", NO_DISCOVERY),

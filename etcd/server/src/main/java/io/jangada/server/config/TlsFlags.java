@@ -102,7 +102,8 @@ final class TlsFlags {
         boolean isAuto = flags.bool(names.auto);
         boolean checks = requiresCertificate || hasNames || !options.revocationFiles().isEmpty();
         require(!isAuto || !checks, "--" + names.auto
-                + " checks no certificates: it cannot be combined with --" + names.authority
+                + " does not verify certificates, so it cannot be combined with --"
+                + names.authority
                 + ", --"
                 + names.clientAuth + ", --" + names.revocations + ", --" + names.commonNames
                 + " or --" + names.hostnames);

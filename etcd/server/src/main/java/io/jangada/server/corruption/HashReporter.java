@@ -107,7 +107,7 @@ final class HashReporter {
         } catch (CorruptStoreException | MvccException damaged) {
             LOGGER.error(
                     "the compaction hash check cannot read this member's key history, and will report a hash"
-                            + " mismatch revision={}",
+                            + " mismatch: check the disk revision={}",
                     revision, damaged);
             return hash(revision, view.compactRevision(), -1);
         }

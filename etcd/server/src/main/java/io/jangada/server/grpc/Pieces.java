@@ -71,7 +71,8 @@ final class Pieces {
             to.flush();
         } catch (IOException impossible) {
             throw new IllegalStateException(
-                    "internal error: failed to encode a message into a memory buffer", impossible);
+                    "internal error: failed to encode a message into a memory buffer; please report this bug",
+                    impossible);
         }
         var ignored = add(prefix.toByteString());
         left.addAll(message.left);
@@ -161,7 +162,7 @@ final class Pieces {
             to.checkNoSpaceLeft();
         } catch (IOException impossible) {
             throw new IllegalStateException(
-                    "internal error: the encoded key-value pairs exceed their computed size",
+                    "internal error: the encoded key-value pairs exceed their computed size; please report this bug",
                     impossible);
         }
         return UnsafeByteOperations.unsafeWrap(encoded);

@@ -134,7 +134,7 @@ final class GatewayRequests implements LocalCall.Requests {
         if (count > countMax) {
             throw Status.INVALID_ARGUMENT
                     .withDescription("etcdserver: request is too large: it has " + count
-                            + " JSON values, and this member has memory for " + countMax)
+                            + " JSON values, but this member has memory for only " + countMax)
                     .asException();
         }
         Turn turn = text.turn();

@@ -39,7 +39,7 @@ record GatewayRoute(MethodDescriptor<Message, Message> method) {
         if (prototype == null) {
             throw new IllegalStateException(
                     "internal error: the JSON gateway does not know the request type of "
-                            + method.getFullMethodName());
+                            + method.getFullMethodName() + "; please report this bug");
         }
         Message.Builder request = prototype.newBuilderForType();
         if (!json.isBlank()) {

@@ -185,7 +185,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             } catch (Http2Exception impossible) {
                 throw new IllegalStateException(
                         "internal error: HTTP/2 flow control consumed more bytes than"
-                                + " it received",
+                                + " it received; please report this bug",
                         impossible);
             }
         }

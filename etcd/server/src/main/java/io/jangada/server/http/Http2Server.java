@@ -59,7 +59,7 @@ record Http2Server(int streamsMax, int headerBytesMax, int resetsMax, Duration s
         } catch (Http2Exception impossible) {
             throw new IllegalStateException(
                     "internal error: failed to set the flow control window of a new"
-                            + " HTTP/2 connection",
+                            + " HTTP/2 connection; please report this bug",
                     impossible);
         }
         context.flush();

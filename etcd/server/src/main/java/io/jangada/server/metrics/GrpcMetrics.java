@@ -58,7 +58,7 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
                 .register(registry);
         times = isTimed
                 ? Histogram.builder().name("grpc_server_handling_seconds")
-                        .help("Call latency; requires --metrics=extensive.").classicOnly()
+                        .help("Latency of gRPC calls; requires --metrics=extensive.").classicOnly()
                         .labelNames("grpc_type", "grpc_service", "grpc_method")
                         .withoutExemplars().register(registry)
                 : null;

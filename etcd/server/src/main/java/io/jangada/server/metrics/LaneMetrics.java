@@ -24,11 +24,12 @@ record LaneMetrics(Supplier<Load> source) implements MultiCollector {
         Load load = source.get();
         return MetricSnapshots.of(
                 gauge(load, "used",
-                        "Capacity in use for each request queue (label lane): threads for the read queues, bytes for the others.",
+                        "Threads (for read queues) or bytes (for other queues) in use by the calls admitted from"
+                                + " each request queue. The lane label names the queue.",
                         lane -> (double) lane.used()),
                 gauge(load, "capacity",
-                        "Capacity for admitted calls of each request queue (label lane): threads"
-                                + " for the read queues, bytes for the others.",
+                        "Threads (for read queues) or bytes (for other queues) that the calls admitted from each"
+                                + " request queue may use. The lane label names the queue.",
                         lane -> (double) lane.capacity()),
                 gauge(load, "waiting_calls", "Calls that are waiting in each request queue.",
                         Load.OfLane::waiting),

@@ -34,7 +34,7 @@ final class ProcessMetrics {
                     .register(registry);
         }
         GaugeWithCallback.builder().name("process_virtual_memory_max_bytes")
-                .help("Address space limit.")
+                .help("Maximum virtual memory of the process, in bytes.")
                 .callback(gauge -> addressSpaceMax().ifPresent(gauge::call)).register(registry);
         CounterWithCallback.builder().name("process_network_receive_bytes_total")
                 .help("Bytes received in the process's network namespace.")

@@ -95,8 +95,8 @@ public final class ServerMetrics {
                 .withoutExemplars().register(registry)
                 .labelValues(Versions.CLUSTER.substring(0, Versions.CLUSTER.lastIndexOf('.')))
                 .set(1);
-        total("etcd_mvcc_range_total", "Range calls.", grpc::ranges);
-        gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.", walBytes::sum);
+        total("etcd_mvcc_range_total", "Range requests received by this member.", grpc::ranges);
+        gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the WAL.", walBytes::sum);
     }
 
     /** Counts calls, for the gRPC server. */
@@ -289,7 +289,7 @@ public final class ServerMetrics {
     private void raft(LocalMember member) {
         gauge("etcd_server_has_leader", "1 while a leader is known.",
                 () -> member.status().leader() == 0 ? 0 : 1);
-        gauge("etcd_server_is_leader", "1 while this member leads.",
+        gauge("etcd_server_is_leader", "1 while this member is the leader.",
                 () -> member.status().isLeader() ? 1 : 0);
         gauge("etcd_server_is_learner", "1 while this member is a learner.", () -> member
                 .status().confState().learners().contains(member.memberId()) ? 1 : 0);
@@ -302,12 +302,12 @@ public final class ServerMetrics {
         gauge("jangada_server_reads_pending", "Pending linearizable reads.",
                 () -> member.status().pendingReads());
         total("etcd_server_read_indexes_failed_total",
-                "Refused linearizable read attempts.",
+                "Read index requests for linearizable reads that were refused.",
                 member::readIndexFailures);
         total("etcd_server_slow_read_indexes_total",
                 "Linearizable reads slower than 500 ms.",
                 member::slowReadIndexes);
-        gauge("jangada_server_raft_term", "Current term.", () -> member.status().term());
+        gauge("jangada_server_raft_term", "Current Raft term.", () -> member.status().term());
     }
 
     private void store(LocalMember member) {

@@ -47,7 +47,7 @@ public final class StoreMetrics {
         leasesRevoked = counter(registry, "etcd_debugging_lease_revoked_total",
                 "Revoked or expired leases.");
         commits = histogram(registry, "etcd_disk_backend_commit_duration_seconds",
-                "Database batch write latency.", 0.001, 14);
+                "Time to write a batch of changes to the database.", 0.001, 14);
         compactionSteps = histogram(registry,
                 "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
                 "Time for which each compaction batch blocked the member from applying entries.", 1,

@@ -76,7 +76,7 @@ export function clusterView() {
 
   return {
     element: h("div", null, h("h1", null, "Cluster"), sentence, findings.element, members,
-      h("h2", {class: "apart"}, "Metrics (up to ten minutes)"), charts.element,
+      h("h2", {class: "apart"}, "Metrics from the last ten minutes"), charts.element,
       h("section", {class: "panel"}, h("h2", null, "Events in the last hour"), events)),
     needs: ["cluster"],
     stop: charts.stop,

@@ -34,7 +34,7 @@ export function historyView(key, newest) {
       for (let count = 0; count < versionsAtOnce && !isFirst(); count++) {
         const one = await read(key, String(BigInt(versions[versions.length - 1].revision) - 1n));
         if (!one) {
-          throw new Error("The history of this key has changed. Open the key again.");
+          throw new Error("The history of this key has changed since you opened it. Open the key again.");
         }
         note(one);
       }

@@ -29,7 +29,7 @@ function download({key, value}) {
  * @param {() => void} changed is called after the user has changed a key
  */
 export function keyPanel(rights, changed) {
-  const element = h("section", {class: "panel opened", "aria-label": "A key", hidden: true});
+  const element = h("section", {class: "panel opened", "aria-label": "Key details", hidden: true});
   const problem = alertLine(), opening = latest();
   /** @type {Editor | null} */
   let editing = null;

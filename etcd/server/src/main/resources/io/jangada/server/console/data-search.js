@@ -65,7 +65,7 @@ export function search(ranges, {wanted, content}, open) {
 
   /** @param {number} total */
   function report(total) {
-    say(status, `Found ${number(hits.childElementCount)} in ${rest.length === 0 ? `all ${counted(searched, "key")}`
+    say(status, `Found ${counted(hits.childElementCount, "result")} in ${rest.length === 0 ? `all ${counted(searched, "key")}`
       : `the first ${number(searched)} of ${counted(Math.max(searched, total), "key")}`}.`);
   }
 

@@ -32,7 +32,7 @@ export function sizeCells(ranges, signal) {
         say(keys, number(keysRead));
         fill(bytes, size(bytesRead));
       } else if (keysRead >= firstKeys || bytesRead >= sampleBytes) {
-        showPartial(`about ${size(bytesRead / keysRead * await countKeys())}`, `from ${counted(keysRead, "key")}`);
+        showPartial(`about ${size(bytesRead / keysRead * await countKeys())}`, `based on ${counted(keysRead, "key")}`);
         if (extent === "sample") {
           break;
         }
@@ -85,7 +85,7 @@ export function sizeCells(ranges, signal) {
 
   async function skip() {
     await countKeys();
-    showPartial("", "not read");
+    showPartial("", "not measured");
     return 0;
   }
 

@@ -64,7 +64,7 @@ export function spacePart({isRoot}) {
     say(progress, `${sizeOf(report.in_use_bytes)} in use at revision ${revision}, ${quota}.`);
     fill(content,
       h("p", null, "The keys", prefix && [" with the prefix ", keyText(prefix)], ` take ${sizeOf(total.bytes)}. `,
-        `A compaction at that revision would free ${sizeOf(report.compactable_bytes)} of that. `,
+        `A compaction at revision ${revision} would free ${sizeOf(report.compactable_bytes)} of this space. `,
         prefix && button("Show all keys", () => open(""), {class: "link"})),
       table("By prefix", ["Prefix or key", ...heads], [...parts.map(row),
         ...rest.bytes ? [["smaller prefixes and keys", ...figures(rest)]] : [],

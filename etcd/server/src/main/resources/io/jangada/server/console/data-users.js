@@ -88,7 +88,7 @@ export function usersPart(rights) {
         : start || confirm(`Let the role ${name} ${verb} all keys?`)) {
         await change("auth/role/grant", {name, perm: {permType: type.value, ...range}}, role, prefix);
       }
-    }, field("Role", role), field("Key prefix", prefix), field("To", type));
+    }, field("Role", role), field("Key prefix", prefix), field("Access", type));
   }
 
   function forms() {

@@ -56,7 +56,7 @@ export function watchPanel(readable, open) {
       }
     }
 
-    fill(element, h("div", {class: "top"}, h("h2", null, "Live changes", prefix && [" of ", keyText(prefix), "…"]), button("Stop", stop)),
+    fill(element, h("div", {class: "top"}, h("h2", null, "Live changes", prefix && [" to ", keyText(prefix), "…"]), button("Stop", stop)),
       status, problem, events);
     element.hidden = false;
     attempt(problem, async () => {

@@ -12,9 +12,9 @@ const actions = {
   "kill": ["Kill", "Kills the process with SIGKILL."],
   "freeze": ["Freeze", "Suspends the process with SIGSTOP."],
   "thaw": ["Resume", "Resumes the process with SIGCONT."],
-  "cut-off": ["Partition", "Drops all traffic to and from its peers."],
+  "cut-off": ["Partition", "Drops all traffic between this member and its peers."],
   "reconnect": ["Reconnect", "Heals the network partition."],
-  "restart": ["Restart", "Kills and restarts it with the same data."],
+  "restart": ["Restart", "Kills the process and restarts it with the same data."],
 };
 /** The actions of each button. It shows the one that is possible, or else the first. */
 const buttonActions = [["kill"], ["freeze", "thaw"], ["cut-off", "reconnect"], ["restart"]];

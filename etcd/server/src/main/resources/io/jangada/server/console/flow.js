@@ -111,7 +111,7 @@ export function flowView({about}) {
     drawing.show(figures, busy);
     fill(whose, "Inside ", h("strong", null, member.name), !member.answers
       ? h("span", {class: "problem"}, ` – ${absence(member)}`)
-      : !member.history[0].inside && " – an older release with fewer metrics");
+      : !member.history[0].inside && " – runs an older release, which reports fewer metrics");
   }
 
   moved(null);

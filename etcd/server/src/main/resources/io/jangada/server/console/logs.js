@@ -68,7 +68,7 @@ export function liveLog(member, leader, scale) {
   return [
     h("div", {class: "entries"}, Array.from({length: cells}, (ignored, at) => log ? cell(log, scale, at) : h("span", {class: "entry none"}))),
     h("div", {class: "marks"}, Object.entries(marks).map(([name, index]) => h("span", null, `${name} `, h("b", null, number(index))))),
-    now && !log && h("div", {class: "quiet"}, "This older release does not report its log entries."),
+    now && !log && h("div", {class: "quiet"}, "This member runs an older release, which does not report its log entries."),
     now && member.answers && h("div", {class: "quiet"}, "fsync ", time(median(member, one => one.times.wal) ?? quantile(now.times.wal, 0.5)),
       now.health?.length ? [" · ", h("a", {href: "#cluster"}, healthOf(now))] : null),
     progress && replication(progress),

@@ -7,7 +7,7 @@ import {scene} from "./scene.js";
 /** @import {Arrow} from "./messages.js" */
 /** @import {About, View} from "./types.js" */
 
-const hint = "Each column is a member with the newest entries of its Raft log. The arrows show the messages that the members exchange.";
+const hint = "Each column shows a member and the newest entries of its Raft log. The arrows show the messages that the members exchange.";
 
 /**
  * Each member has two grid columns, and its lifeline runs between them.

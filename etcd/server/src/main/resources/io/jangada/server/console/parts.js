@@ -20,10 +20,10 @@ export const parts = {
   Propose: {name: "Propose", type: "RaftNode.propose", about: "submits a command to the log and waits for its result."},
   receive: {name: "Step", type: "Node.step", about: "passes a peer's message to Node."},
   Ready: {name: "Ready", type: "Ready", about: "is a batch of work from raft: entries to persist, messages to send and committed entries to apply. Heartbeat-only batches are hidden."},
-  WAL: {name: "WAL", type: "Wal", about: "is the write-ahead log on disk. A member acknowledges an entry only after its fsync."},
-  Storage: {name: "Storage", type: "GroupStorage", about: "holds the stable entries. raftNode writes it after the WAL; raft only reads it."},
+  WAL: {name: "WAL", type: "Wal", about: "is the write-ahead log on disk. A member acknowledges an entry only after it has fsynced the entry."},
+  Storage: {name: "Storage", type: "GroupStorage", about: "holds the stable entries. raftNode adds entries to Storage after it has written them to the WAL; raft only reads them."},
   Advance: {name: "Advance", type: "LocalEvent", about: "notifies raft of completed work. Jangada persists and applies concurrently, so each has its own event: StorageAppended and StorageApplied."},
-  propc: {name: "propc", type: "Mailbox.proposals", about: "queues this member's proposals. They also wait here while there is no leader."},
+  propc: {name: "propc", type: "Mailbox.proposals", about: "queues this member's proposals. Proposals also wait here while there is no leader."},
   recvc: {name: "recvc", type: "Mailbox.messages", about: "queues incoming messages from peers."},
   readyc: {name: "readyc", type: "ReadyHandler", about: "hands each Ready to raftNode. In Jangada it is a method call on Node's loop, so at most one Ready is pending."},
   advancec: {name: "advancec", type: "Mailbox.requests", about: "queues the notifications that entries are stable or applied."},
@@ -44,7 +44,7 @@ export const flows = {
   receiving: {name: "Receiving", way: "network receive recvc Step append unstable | raftLog",
     about: "A peer's message passes through Step and recvc to raft. Entries go into raftLog; acknowledgements advance the commit index."},
   applying: {name: "Applying", way: "raft readyc Ready WAL Storage Advance | Ready machine Advance advancec raftLog | machine client",
-    about: "raftNode writes a Ready's entries to the WAL and Storage, and passes the committed entries to the state machine. Advance reports both to raft."},
+    about: "raftNode writes a Ready's entries to the WAL and Storage, and passes the committed entries to the state machine. Advance then tells raft that the entries are stable or applied."},
 };
 
 /**

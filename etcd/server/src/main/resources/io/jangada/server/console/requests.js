@@ -90,7 +90,7 @@ export function requests(about, open, explain) {
     const shown = `[${all.map(trace => trace.id)}]`;
     if (shown !== listed) {
       listed = shown;
-      fill(list, all.length === 0 ? h("p", null, "None yet.") : h("ul", {class: "requests"}, all.map(trace =>
+      fill(list, all.length === 0 ? h("p", null, "No slow or traced requests yet.") : h("ul", {class: "requests"}, all.map(trace =>
         h("li", null, h("button", {type: "button", onclick: trying(() => follow(trace))}, h("strong", null, trace.request),
           h("span", {class: "text"}, trace.content), trace.error && h("span", {class: "text problem"}, trace.error),
           h("span", null, time(trace.tookNanos / 1e9)))))));

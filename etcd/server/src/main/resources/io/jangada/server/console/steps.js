@@ -42,7 +42,7 @@ function ofWrite(step, all) {
       text: `The WAL fsync finishes on ${member}. The entry is now durable, and moves from unstable to Storage.${follows ? " Only now does the follower send its MsgAppResp." : ""}`},
     "acknowledged": {...receives, text: `${member} receives a MsgAppResp from ${peer}: the entry is on that member's disk.`},
     "committed": {flow: "receiving", way: follows ? `${receives.way} | raftLog` : "Step | raftLog", text: follows
-      ? `${member} learns the new commit index from the leader.` : `A quorum has the entry on disk, so ${member} commits it. It can no longer be lost.`},
+      ? `${member} learns the new commit index from the leader.` : `A quorum has the entry on disk, so ${member} commits it. The entry can no longer be lost.`},
     "applying": {flow: "applying", way: "raft readyc Ready machine", text: `On ${member}, raftNode takes the committed entry from a Ready and passes it to the state machine.`},
     "applied": {flow: "applying", way: "machine Advance advancec raftLog", text: `The state machine on ${member} has applied the command. Advance notifies raft through advancec.`},
   }[step.name];
@@ -58,9 +58,9 @@ function ofRead({name, member, peer}) {
     "index asked": {...sends, way: `Step | ${sends.way}`, text: peer
       ? `${member} may have stale data, so it requests the commit index from the leader ${peer} in a MsgReadIndex.` : `The leader ${member} ${asksAll}`},
     "quorum asked": {...receives, way: `${receives.way} | ${sends.way}`, text: `The leader ${member} receives the MsgReadIndex. It ${asksAll}`},
-    "confirmed": {...receives, text: `${member} receives a MsgHeartbeatResp from ${peer}, which confirms its leadership.`},
+    "confirmed": {...receives, text: `${member} receives a MsgHeartbeatResp from ${peer}, which still accepts ${member} as the leader.`},
     "index known": {flow: "applying", way: "raft readyc Ready", text: `A quorum has confirmed the leader. On ${member}, a Ready delivers the read index to raftNode.`},
-    "applied": {flow: "applying", way: "Ready machine", text: `The state machine on ${member} has applied all entries up to that index.`},
+    "applied": {flow: "applying", way: "Ready machine", text: `The state machine on ${member} has applied all entries up to the read index.`},
     "read": {flow: "applying", way: "machine", text: `${member} serves the read from its local state, without writing to the log.`},
   }[name];
 }
@@ -77,16 +77,16 @@ function ofElection({name, member, peer}, all) {
     "timeout now": {...receives, text: `The leader ${peer} transfers leadership: its MsgTimeoutNow tells ${member} to campaign at once.`},
     "pre candidate": {...decides, text: `${begins} becomes a pre-candidate, and keeps its term until it knows that it can win.`},
     "pre vote asked": {...sends, text: `${member} sends a MsgPreVote to check whether ${peer} would vote for it.`},
-    "pre vote granted": {...receives, text: `${member} would vote for ${peer}: it has no live leader, and its own log is not newer.`},
+    "pre vote granted": {...receives, text: `${member} would vote for ${peer}, because ${member} has no live leader, and its own log is not newer.`},
     "pre vote refused": {...receives, text: `${member} would not vote for ${peer}.`},
     "pre vote received": {...receives, text: `${member} receives and counts the MsgPreVoteResp from ${peer}.`},
     "candidate": {...saves, way: `Step | ${saves.way}`, text: `${begins} becomes a candidate: it increments its term, votes for itself, and saves both to the WAL.`},
     "vote asked": {...sends, text: `${member} asks ${peer} for its vote. It sends the MsgVote once the new term is on disk.`},
     "vote granted": {...receives, way: `${receives.way} | ${saves.way}`, text: `${member} votes for ${peer}. It saves the vote to the WAL before it responds, so it cannot vote twice in this term.`},
-    "vote refused": {...receives, text: `${member} rejects the vote request from ${peer}: it has voted for another member, or its own log is newer.`},
+    "vote refused": {...receives, text: `${member} rejects the vote request from ${peer}, because ${member} has voted for another member, or its own log is newer.`},
     "vote received": {...receives, text: `${member} receives and counts the MsgVoteResp from ${peer}.`},
     "leader": {...decides, way: "Step append unstable", text: `${member} wins a quorum of votes and becomes the leader. It appends an empty entry for the new term.`},
-    "follows": {...receives, text: `${member} hears from the new leader, and follows ${peer}.`},
+    "follows": {...receives, text: `${member} hears from the new leader ${peer}, and becomes its follower.`},
     "first commit": {flow: "receiving", way: "Step | raftLog", text: `A quorum has the empty entry, so ${member} commits it, and all earlier entries with it.`},
   }[name];
 }

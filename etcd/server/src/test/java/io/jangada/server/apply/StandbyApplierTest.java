@@ -100,7 +100,7 @@ class StandbyApplierTest {
                 .allMatch(one -> refusal(one).equals(
                         "the replicated writes are out of sequence: the cluster is at revision 3"));
         assertThat(refusal(replay(4, put("a", 1)).setSource(SOURCE + 1)))
-                .contains("not a standby of this source");
+                .contains("not a standby of the given source");
         assertThat(refusal(replay(4, Writes.getDefaultInstance()))).contains("would change no key");
         assertThat(log.apply(InternalRaftRequest.newBuilder().setStandby(replay(4, put("", 1)))))
                 .isEqualTo(new ApplyResult.Rejected(EtcdError.EMPTY_KEY));

@@ -180,8 +180,8 @@ class ConfigFileTest {
         assertThat(read.text("log-outputs")).isEqualTo("stderr,a\tb");
         assertThat(read.text("initial-cluster-token")).isEqualTo("a\tb\n");
         assertRefused("name: m1\nclient-transport-security:\n\tcert-file: x\n",
-                "is not YAML: line 3: found character '\\t(TAB)'");
-        assertRefused("log-outputs:\n-\tstderr\n", "is not YAML: line 2");
+                "is not valid YAML: line 3: found character '\\t(TAB)'");
+        assertRefused("log-outputs:\n-\tstderr\n", "is not valid YAML: line 2");
         assertRefused("name:\t\"x\"\n".repeat(GoYaml.TABS_MAX + 1),
                 "has tabs in more than 1000 places");
     }
@@ -276,9 +276,9 @@ class ConfigFileTest {
         assertRefused("election-timeout: soon", "--election-timeout is \"soon\"");
         assertRefused("quota-backend-bytes: 8.5", "--quota-backend-bytes is \"8.5\"");
         assertRefused("snapshot-count: -5", "--snapshot-count is \"-5\"");
-        assertRefused("{{{", "is not YAML: line 1: ");
+        assertRefused("{{{", "is not valid YAML: line 1: ");
         assertRefused("- a", "must contain a YAML mapping of flag names to values");
-        assertRefused("name: !!javax.script.ScriptEngineManager []", "is not YAML");
+        assertRefused("name: !!javax.script.ScriptEngineManager []", "is not valid YAML");
         assertRefused("initial-cluster: {m1: 'http://h:1'}",
                 "--initial-cluster must have a single value in the configuration file");
         assertRefused("peer-transport-security: cert.pem",

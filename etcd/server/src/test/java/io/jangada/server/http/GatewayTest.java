@@ -234,7 +234,7 @@ class GatewayTest {
     void requestWithTooManyValuesIsRefusedBeforeItIsParsed() {
         post("kv/put", "{\"x\":[" + "{},".repeat(40_000) + "{}]}");
         assertThat(client.heard()).startsWith("HTTP/1.1 400")
-                .contains("it has 80003 JSON values, and this member has memory for ");
+                .contains("it has 80003 JSON values, but this member has memory for only ");
         assertThat(keys.values).isEmpty();
     }
 

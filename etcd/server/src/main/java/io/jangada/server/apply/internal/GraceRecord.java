@@ -35,7 +35,8 @@ public final class GraceRecord {
     private static long decode(ByteString stored) {
         if (stored.size() < Long.BYTES) {
             throw new CorruptStoreException(
-                    "the record of the temporary quota after an upgrade has " + stored.size()
+                    "the stored temporary quota, which applies after an upgrade, has "
+                            + stored.size()
                             + " bytes, expected at least " + Long.BYTES);
         }
         return stored.asReadOnlyByteBuffer().getLong();

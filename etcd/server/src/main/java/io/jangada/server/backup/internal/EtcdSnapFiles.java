@@ -92,7 +92,7 @@ final class EtcdSnapFiles {
                 }
             } catch (EntryRefusedException | JsonParseException | NumberFormatException damaged) {
                 LOGGER.warn(
-                        "the import skipped a corrupt etcd snapshot file, and looks for an older one file={}",
+                        "skipped a corrupt etcd snapshot file during the import, looking for an older one file={}",
                         file);
             }
         }

@@ -94,7 +94,8 @@ public final class ImportedMembers {
         if (!copy.equals(replayed)) {
             String conflict = replayed + ", but its database has " + copy;
             throw replay.isComplete()
-                    ? new UnknownMembersException("replaying its log results in " + conflict)
+                    ? new UnknownMembersException(
+                            "according to its log, the members are " + conflict)
                     : shortLog(conflict);
         }
     }
@@ -102,7 +103,7 @@ public final class ImportedMembers {
     private UnknownMembersException shortLog(String conflict) {
         return new UnknownMembersException.ShortLog(
                 "its log ends before the applied index " + recorded.applied().index()
-                        + ", and results in " + conflict);
+                        + ". According to that log, the members are " + conflict);
     }
 
     private Member completed(Member replayed) throws UnknownMembersException {
@@ -115,7 +116,7 @@ public final class ImportedMembers {
         }
         if (member.getRaftAttributes().getPeerUrlsCount() == 0) {
             throw new UnknownMembersException(
-                    "it has no peer URL for member " + Long.toHexString(member.getID()));
+                    "etcd's data has no peer URL for member " + Long.toHexString(member.getID()));
         }
         return member.build();
     }

@@ -276,7 +276,7 @@ public final class CallPermit implements Permit {
                 case NOBODY ->
                     throw new IllegalStateException(
                             "internal error: a call to " + method.name() + " was admitted,"
-                                    + " although no user may call that method");
+                                    + " although no user may call that method; please report this bug");
             };
         }
 

@@ -49,9 +49,9 @@ final class LargeEntries {
         }
         hasWarned = true;
         Loggers.SERVER
-                .warn("applying a log entry that was admitted for a larger heap than this member has. If the"
-                        + " member runs out of memory, increase its heap. Alternatively, if the other members"
-                        + " accept writes without it, move its data directory away and restart it limit-bytes={}",
+                .warn("applying a log entry that may need more memory than this member's heap allows. If the"
+                        + " member runs out of memory, increase its heap. Alternatively, if the cluster accepts"
+                        + " writes without this member, move its data directory away and restart the member limit-bytes={}",
                         bytesMax);
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RebuildReason(long memberId, String what, @Nullable Throwable cause) {
 
-    private static final String OTHERS = ": when it restarts, the other members rebuild it";
+    private static final String OTHERS = ": when this member restarts, its data is rebuilt from the other members";
 
     /** The line for the operator. */
     public String message() {

@@ -109,8 +109,9 @@ final class StateRepair {
             throws StartException {
         if (isAlone(peerUrls)) {
             throw new StartException(
-                    "the state is damaged, and this member began alone, so it knows no peer to"
-                            + " recover from: keep this data directory, and restore a backup into a new one. If other"
+                    "the state is damaged, and this member began alone (as a single-member cluster), so it knows"
+                            + " no peer to recover its database from: keep this data directory, and restore a"
+                            + " backup into a new one. If other"
                             + " members have joined since and accept writes, remove this member and add it again instead ("
                             + damaged.getMessage() + ")",
                     damaged);
@@ -183,7 +184,7 @@ final class StateRepair {
             peerUrls = peerUrls();
         } catch (BackendException membersUnreadable) {
             LOGGER.debug(
-                    "cannot read the member list from the corrupt database, using earlier peer URLs",
+                    "cannot read the member list from the corrupt database, using the previously known peer URLs",
                     membersUnreadable);
             peerUrls = earlierPeerUrls();
         }
@@ -221,11 +222,13 @@ final class StateRepair {
         if (failure instanceof LeftBehindException left && voterCount > 1) {
             // Each history had a majority. Only the operator knows which one is true.
             ending.leave(
-                    new StartException(("member %x may have another history than the leader %x:"
-                            + " either this member or the leader's majority was started on the wrong data"
-                            + " directories. Check each member's volume. Only if the other members have your data"
-                            + " and accept writes, move this data directory away and restart this member")
-                            .formatted(identity.memberId(), left.leader().id())));
+                    new StartException(
+                            ("member %x may have another history than the leader %x: their logs may"
+                                    + " have diverged, because either this member or a majority of the members was started"
+                                    + " on the wrong data"
+                                    + " directories. Check each member's volume. Only if the other members have your data"
+                                    + " and accept writes, move this data directory away and restart this member")
+                                    .formatted(identity.memberId(), left.leader().id())));
             return;
         }
         boolean needsSnapshot = failure instanceof UnknownVersionException

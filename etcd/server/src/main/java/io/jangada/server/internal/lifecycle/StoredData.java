@@ -45,7 +45,8 @@ final class StoredData {
         }
         Step step = data.quarantine.step();
         if (step == Step.LEFT || step == Step.DIFFERS) {
-            return List.of("the member has marked its database and its log for a rebuild");
+            return List.of(
+                    "the member has marked its database and its log to be rebuilt from the other members");
         }
         data.checkLog(data.checkState());
         return List.copyOf(data.losses);

@@ -37,7 +37,7 @@ final class Victims {
         }
         return Objects.requireNonNull(heaviest,
                 "internal error: the scheduler is above its memory limit, but no"
-                        + " client holds memory");
+                        + " client holds memory; please report this bug");
     }
 
     /** The calls that hold memory in {@code lane} and wait for their clients. Those of the heaviest client come first. */

@@ -101,7 +101,7 @@ public final class CallHeaders {
             fields.add(
                     Base64.getDecoder().decode(text.substring(text.lastIndexOf(',') + 1).strip()));
         } catch (IllegalArgumentException malformed) {
-            throw Status.INTERNAL.withDescription("the header " + name + " is not Base64")
+            throw Status.INTERNAL.withDescription("the header " + name + " is not valid Base64")
                     .asException();
         }
     }

@@ -143,7 +143,7 @@ final class Frames {
             }
         } catch (Http2Exception impossible) {
             throw new IllegalStateException(
-                    "internal error: HTTP/2 flow control consumed more bytes than it received",
+                    "internal error: HTTP/2 flow control consumed more bytes than it received; please report this bug",
                     impossible);
         }
     }
@@ -157,7 +157,9 @@ final class Frames {
             flow.incrementWindowSize(stream, -bytes); // Netty would refill the larger window.
         } catch (Http2Exception impossible) {
             throw new IllegalStateException(
-                    "internal error: failed to grow an HTTP/2 stream window by " + bytes + " bytes",
+                    "internal error: failed to grow an HTTP/2 stream window by " + bytes
+                            + " bytes; please"
+                            + " report this bug",
                     impossible);
         }
         flushSoon();

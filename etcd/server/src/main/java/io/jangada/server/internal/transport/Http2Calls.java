@@ -95,7 +95,9 @@ public final class Http2Calls extends Http2FrameAdapter {
     private void begin(Http2Stream stream, Http2Headers headers) {
         if (!CallHeaders.isCall(headers)) {
             refuse(stream, HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
-                    Status.INTERNAL.withDescription("this port serves only " + CallHeaders.GRPC));
+                    Status.INTERNAL
+                            .withDescription("this port serves only requests with the content type "
+                                    + CallHeaders.GRPC));
         } else if (!HttpMethod.POST.asciiName().contentEquals(headers.method())) {
             refuse(stream, HttpResponseStatus.METHOD_NOT_ALLOWED, Status.INTERNAL
                     .withDescription(

@@ -53,7 +53,8 @@ final class Messages {
             return buffer.setInt(1, buffer.readableBytes() - PREFIX_BYTES);
         } catch (IOException impossible) {
             throw new UncheckedIOException(
-                    "internal error: failed to encode a message into a memory buffer", impossible);
+                    "internal error: failed to encode a message into a memory buffer; please report this bug",
+                    impossible);
         }
     }
 
@@ -65,7 +66,8 @@ final class Messages {
                     bytes - PREFIX_BYTES));
         } catch (IOException impossible) {
             throw new UncheckedIOException(
-                    "internal error: failed to encode a message into a memory buffer", impossible);
+                    "internal error: failed to encode a message into a memory buffer; please report this bug",
+                    impossible);
         }
         return buffer.setInt(1, bytes - PREFIX_BYTES).writerIndex(bytes);
     }
@@ -93,7 +95,7 @@ final class Messages {
             }
             return Unpooled.wrappedBuffer(plain);
         } catch (IOException malformed) {
-            throw Status.INTERNAL.withDescription("the compressed message is not gzip")
+            throw Status.INTERNAL.withDescription("the compressed message is not valid gzip data")
                     .asException();
         }
     }

@@ -177,7 +177,8 @@ class ImportedMembersTest {
     @Test
     void logThatContradictsTheConfStateIsRefused() throws Exception {
         assertRefused(promoted(3).confState(List.of(1L), List.of(2L)),
-                "replaying its log results in voters [1, 2] and learners [], but its database has voters [1] and learners [2]");
+                "according to its log, the members are voters [1, 2] and learners [], but its database has voters"
+                        + " [1] and learners [2]");
     }
 
     @Test

@@ -248,8 +248,9 @@ public final class DataDirectory implements AutoCloseable {
 
     private static String lines(TextCopies file) throws IOException, StartException {
         return file.load().orElseThrow(() -> new StartException(file.path()
-                + " is damaged, and so is its copy: if the other members accept writes, move the"
-                + " data directory away, and start again. Otherwise keep it, and restore a backup"));
+                + " is damaged, and so is its copy (the .copy file next to it). If the other members accept"
+                + " writes, move the data directory away, and restart this member. Otherwise keep the data"
+                + " directory, and restore a backup"));
     }
 
     private static Identity identity(TextCopies file, Beginning beginning)

@@ -158,8 +158,8 @@ public final class Quarantine implements RebuildSteps {
     private String read() throws IOException {
         String text = file.load().orElseThrow(
                 () -> new IOException(file.path()
-                        + " is damaged, and so is its copy: if the other members accept"
-                        + " writes, move the data directory away, and start again. Otherwise keep it, and restore a backup"));
+                        + " is damaged, and so is its copy (the .copy file next to it), so the member cannot tell"
+                        + " whether a rebuild of its data is unfinished: see docs/server/troubleshooting.md"));
         List<String> lines = text.lines().toList();
         step = Stream.of(Step.values()).filter(one -> one.line.equals(lines.getFirst())).findAny()
                 .orElseThrow(() -> new IOException(file.path() + " contains \"" + lines.getFirst()

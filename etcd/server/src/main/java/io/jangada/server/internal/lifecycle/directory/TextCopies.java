@@ -77,7 +77,7 @@ final class TextCopies implements TwoCopies.Layout<String> {
             try {
                 copies.replace(copy, lines);
                 LOGGER.info(
-                        "one of two copies was missing or damaged, and this metadata file was rewritten from the intact copy"
+                        "one of the two copies of a metadata file was missing or corrupt, and was rewritten from the intact copy"
                                 + " file={}",
                         path(copy));
             } catch (IOException failed) {

@@ -59,7 +59,8 @@ public final class OriginKeeper implements Admission {
             return verdict(origin().meet(self, peer, theirs.get(), random.nextLong()));
         } catch (IOException failed) {
             return new Refused(
-                    "member %x cannot record in its identity file how the cluster was created; check its disk: %s"
+                    ("member %x failed to update its identity file, which records how the cluster was created;"
+                            + " check that member's disk: %s")
                             .formatted(self, failed));
         }
     }

@@ -89,7 +89,7 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
         } else if (OF_ETCD.matcher(path).matches()) {
             send(context, refuseEtcd(request, path));
         } else if (!path.equals("/version") && !path.equals("/members")) {
-            refused.accept("an HTTP request that the peer port does not serve:"
+            refused.accept("received an HTTP request that the peer port does not serve:"
                     + " clients need the client port");
             send(context, text(HttpResponseStatus.NOT_FOUND, "404 page not found"));
         } else if (!request.method().equals(HttpMethod.GET)) {

@@ -183,7 +183,7 @@ public final class SnapshotRestore {
         if (!contents(directory).stream().allMatch(file -> file.equals(work)
                 || (walDir.startsWith(file) && !file.endsWith(MEMBER)))) {
             throw new StartException(what + " " + directory
-                    + " is not empty: restore into a new or empty directory");
+                    + " is not empty: choose a directory that is empty or does not exist yet");
         }
     }
 

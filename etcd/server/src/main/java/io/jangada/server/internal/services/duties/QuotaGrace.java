@@ -124,8 +124,9 @@ public final class QuotaGrace {
                     @Override
                     public void done(MessageLite response, long revision) {
                         LOGGER.info(
-                                "the quota counts uncompressed bytes from now on; if grace-bytes is above the"
-                                        + " quota, the database may temporarily grow to that size grace-bytes={}",
+                                "the quota counts uncompressed bytes from now on; to ease the upgrade, the"
+                                        + " database may temporarily grow to the larger of its quota and the size"
+                                        + " shown grace-bytes={}",
                                 next.getAsLong());
                         start();
                     }

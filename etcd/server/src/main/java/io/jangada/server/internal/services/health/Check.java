@@ -38,7 +38,8 @@ public enum Check {
     /** Clients get their turns soon, and none is refused. */
     LOAD("the member is delaying or refusing client requests because of load"),
     /** A standby keeps up with its source, and no other cluster has the read-only roles of one. */
-    STANDBY("the cluster is a standby, or a copy of one, and may be behind the cluster that it replicates");
+    STANDBY("the cluster is a standby (a read-only replica of another cluster) or was copied from a standby, and"
+            + " its data may be out of date");
 
     private final String general;
 

@@ -25,8 +25,9 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             + QuorumFacts.IF_LOST;
     private static final String IF_LOST = "If a majority is permanently lost, keep all remaining data directories."
             + " Stop the surviving members, and run jangada snapshot save --data-dir DIR FILE on each. Restore the"
-            + " file with the newest log, unless that log was written after a majority had started without its"
-            + " current data. See docs/server/disasters.md: \"After the loss of a majority\".";
+            + " file with the newest log. Exception: if a majority was started on empty or outdated data"
+            + " directories, do not use a log that this majority wrote. See docs/server/disasters.md: \"After the"
+            + " loss of a majority\".";
     static final Duration ELECTIONS_TIME = Duration.ofMinutes(15);
     static final int ELECTIONS_MAX = 4;
     /** An election is over by then. Streams that need a leader end at the same time (etcd: maxNoLeaderCnt). */
@@ -71,7 +72,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                             + " runs as a single-member cluster, while other members have bootstrapped the cluster again",
                     "Save a backup of each side, and choose the side to keep. Stop the members of the other side,"
                             + " move their data directories away, and add them with jangada member add. This finding stays until "
-                            + name + " has another voter, or restarts."));
+                            + name + " restarts, or its cluster gains a second voter."));
         };
     }
 

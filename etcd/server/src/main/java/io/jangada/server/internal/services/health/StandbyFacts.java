@@ -42,15 +42,16 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
         }
         if (lag.isEmpty()) {
             return List.of(Finding.warning(Check.STANDBY,
-                    "the cluster is a standby, and jangada migrate follow has not yet reported that it has caught"
-                            + " up with its source cluster",
-                    START + " If that command is from an earlier release, upgrade it, because it does not report its progress."));
+                    "the cluster is a standby, and jangada migrate follow has not yet reported that the standby"
+                            + " has caught up with its source cluster",
+                    START + " If that command is from an earlier release that sends no progress reports, upgrade it."));
         }
         return lag.get().compareTo(LAG_MAX) < 0
                 ? List.of()
                 : List.of(Finding.warning(Check.STANDBY,
                         name + " belongs to a standby cluster, and was last known to be up to date with the source cluster "
                                 + Spans.text(lag.get()) + " ago",
-                        START + " If the output shows no lag, check that the clocks of its machine and of this member agree."));
+                        START + " If the output shows no lag, check that the machine that runs the command and"
+                                + " this member have synchronized clocks."));
     }
 }

@@ -64,7 +64,8 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
         if (Fences.isFence(alarm) && !names.containsKey(alarm.getMemberID())) {
             return Finding.problem(Check.ALARMS,
                     "jangada migrate switch has blocked writes to this cluster",
-                    "Run the switch again to finish it, or add --abort to keep using this cluster. Do not disarm the alarm.");
+                    "Run the switch again to finish the migration, or add --abort to keep using this cluster. Do"
+                            + " not disarm the alarm.");
         }
         String fact = alarm.getAlarm() + " on " + subject(alarm);
         if (alarm.getAlarm() == AlarmType.NOSPACE) {

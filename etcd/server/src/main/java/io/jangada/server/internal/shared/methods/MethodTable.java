@@ -133,7 +133,7 @@ public final class MethodTable {
                 if (methods.put(method.name(), method) != null) {
                     throw new IllegalStateException(
                             "internal error: the gRPC method table has two entries for "
-                                    + method.name());
+                                    + method.name() + "; please report this bug");
                 }
             } else {
                 service = line;

@@ -17,8 +17,8 @@ public final class StartErrors {
     /** The message about a member that was removed from the cluster. */
     public static String removedLine(long member) {
         return "member " + Long.toHexString(member) + " has been permanently removed from the"
-                + " cluster: its data directory can be deleted, unless a peer has forced a new cluster"
-                + " that may lack its writes";
+                + " cluster: its data directory can be deleted, unless a peer was started with"
+                + " --force-new-cluster, because the new cluster may be missing this member's writes";
     }
 
     /** The exception for {@code failure}: one line with its message and those of its causes. */
