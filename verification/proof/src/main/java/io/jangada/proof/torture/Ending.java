@@ -86,6 +86,8 @@ final class Ending {
      * compaction.
      */
     private void compareHashes(long revision) throws InterruptedException {
+        String failure = "could not be compared, because the recovery used up the time limit of "
+                + seconds() + " s";
         String difference = "";
         while (clock.nanos() < lastNanos) {
             List<HashKVResponse> hashes = new ArrayList<>();
@@ -102,12 +104,17 @@ final class Ending {
                         .map(hash -> hash.getHash() + " (compacted " + hash.getCompactRevision()
                                 + ")")
                         .toList().toString();
-            } catch (StatusRuntimeException behind) {
-                difference = String.valueOf(behind.getMessage());
+                failure = "differ: " + difference;
+            } catch (StatusRuntimeException failed) {
+                failure = "could not be compared, because a HashKV request failed: "
+                        + failed.getMessage()
+                        + (difference.isEmpty()
+                                ? ""
+                                : "; they differed in an earlier attempt: " + difference);
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
-        broken.add("the members' hashes at revision " + revision + " differ: " + difference);
+        broken.add("the members' hashes at revision " + revision + " " + failure);
     }
 
     private static long seconds() {
