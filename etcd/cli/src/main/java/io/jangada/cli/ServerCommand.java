@@ -227,8 +227,9 @@ final class ServerCommand implements Callable<Integer> {
         while (true) {
             Duration pause = restarts.pause();
             LOGGER.warn(
-                    "the member starts again automatically, to recover from a storage failure pause={}s",
-                    pause.toSeconds());
+                    "the member starts again pause={}s hint=\"{}\"", pause.toSeconds(),
+                    "the member restarts"
+                            + " automatically after a disk failure, or to rebuild its database");
             Thread.sleep(pause);
             try {
                 return started(config, options);

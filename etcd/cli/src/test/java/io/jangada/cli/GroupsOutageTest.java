@@ -91,7 +91,7 @@ class GroupsOutageTest {
         assertThat(host(1).node(5).orElseThrow().status().stopped()).isFalse();
 
         assertThat(run(0, "recover 5 --confirm " + plan))
-                .contains("restart the program of member 1");
+                .contains("restart the application that hosts member 1");
         assertThat(run(0, "recover 5 -w json --confirm " + plan)).contains("\"serves\":false");
         assertThat(run(1, "recover 5")).contains("has stopped on member 2");
         start(1, GroupStart.NEW);

@@ -76,7 +76,8 @@ public final class QuickHealth {
                 byte[] alarms = connection.call("/etcdserverpb.Maintenance/Alarm", new byte[0]);
                 if (alarms.length < 2 || alarms[0] != FIRST_FIELD
                         || alarms[1] != alarms.length - 2) {
-                    throw new IOException("the member's alarm list is not empty");
+                    throw new IOException(
+                            "the member may have an active alarm; falling back to the full health check");
                 }
             }
             healthy.add(new HealthAnswer.Of(endpoints.get(i), System.nanoTime() - startNanos, ""));

@@ -76,7 +76,9 @@ final class SmallConnection implements AutoCloseable {
         byte[] body = body(new DataInputStream(tls == null ? socket.getInputStream() : tls));
         if (body.length < PREFIX_BYTES || body[0] != 0
                 || ByteBuffer.wrap(body).getInt(1) != body.length - PREFIX_BYTES) {
-            throw new IOException("the gRPC call did not return exactly one uncompressed response");
+            throw new IOException(
+                    "the quick health check got a missing, compressed or malformed gRPC response;"
+                            + " falling back to the full check");
         }
         return Arrays.copyOfRange(body, PREFIX_BYTES, body.length);
     }
@@ -102,7 +104,8 @@ final class SmallConnection implements AutoCloseable {
             if (body.size() + length > FRAME_BYTES_MAX || type == GO_AWAY
                     || (isOfCall && type == RESET)) {
                 throw new IOException(
-                        "the server sent an unexpected or oversized HTTP/2 frame of type " + type);
+                        "the quick health check got an unexpected or oversized HTTP/2 frame of type "
+                                + type + "; falling back to the full check");
             }
             byte[] payload = in.readNBytes(length);
             if (type == SETTINGS && flags != ACK) {

@@ -44,7 +44,8 @@ final class SmallTls extends InputStream {
             }
         }
         if (!"h2".equals(engine.getApplicationProtocol())) {
-            throw new IOException("the server did not select HTTP/2 in the TLS handshake");
+            throw new IOException(
+                    "the server did not select HTTP/2 in the TLS handshake; falling back to the full health check");
         }
     }
 
@@ -68,7 +69,8 @@ final class SmallTls extends InputStream {
         while (!plain.hasRemaining()) {
             if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
                 throw new IOException(
-                        "the server requested a TLS key update, which the health check client does not support");
+                        "the server requested a TLS key update, which the quick health check does not support;"
+                                + " falling back to the full check");
             }
             unwrap();
         }
@@ -85,7 +87,9 @@ final class SmallTls extends InputStream {
         int count = socket.getInputStream().read(received.array(), received.position(),
                 received.remaining());
         if (count <= 0) {
-            throw new IOException("the connection closed before a complete TLS record arrived");
+            throw new IOException(
+                    "the connection closed before a complete TLS record arrived; falling back to the"
+                            + " full health check");
         }
         received.position(received.position() + count);
     }
@@ -93,7 +97,9 @@ final class SmallTls extends InputStream {
     private void finish(SSLEngineResult result) throws IOException {
         if (result.getStatus() != SSLEngineResult.Status.OK) {
             throw new IOException(
-                    "the TLS engine returned the unexpected status " + result.getStatus());
+                    "the TLS engine returned the unexpected status " + result.getStatus()
+                            + "; falling back to the"
+                            + " full health check");
         }
         Runnable task;
         while ((task = engine.getDelegatedTask()) != null) {

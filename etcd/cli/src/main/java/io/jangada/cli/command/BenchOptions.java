@@ -67,7 +67,7 @@ final class BenchOptions {
     @Option(names = "--deadline", paramLabel = "MILLISECONDS", defaultValue = "0", description = "Request timeout; 0 (default) disables it.")
     private long deadlineMillis;
 
-    @Option(names = "--connections", paramLabel = "N", defaultValue = "0", description = "Number of connections; 0 (default) spreads about eight evenly across the endpoints.")
+    @Option(names = "--connections", paramLabel = "N", defaultValue = "0", description = "Number of connections; 0 (default) opens about eight connections, spread evenly across the endpoints.")
     private int connectionCount;
 
     @Option(names = "--threads", paramLabel = "N", defaultValue = "1", description = "Number of client I/O threads; large clusters need more (default: ${DEFAULT-VALUE}).")

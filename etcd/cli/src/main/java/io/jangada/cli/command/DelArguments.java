@@ -20,7 +20,7 @@ final class DelArguments implements TxnOperation {
     @Option(names = "--from-key", description = "Delete KEY and all keys after it.")
     private boolean fromKey;
 
-    @Option(names = "--range", description = "Confirm a range deletion. Otherwise the command gives you 2 seconds to cancel.")
+    @Option(names = "--range", description = "Delete a key range immediately. Without this flag, the command first waits 2 seconds so that you can cancel.")
     private boolean range;
 
     @Option(names = "--prev-kv", description = "Print the deleted keys and values.")

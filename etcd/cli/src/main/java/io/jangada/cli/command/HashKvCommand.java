@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Prints the hash of a snapshot's keys and values, which can be compared with the members' hashes. */
-@Command(name = "hashkv", description = "Hash a snapshot's history, like \"endpoint hashkv\".", mixinStandardHelpOptions = true)
+@Command(name = "hashkv", description = "Print the key-value hash of a snapshot file, like \"endpoint hashkv\".", mixinStandardHelpOptions = true)
 public final class HashKvCommand implements Callable<Integer> {
     @Mixin
     private FileOptions files = new FileOptions();

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Renews a lease until it ends. */
-@Command(name = "keep-alive", description = "Renew a lease until Ctrl-C or revocation.", mixinStandardHelpOptions = true)
+@Command(name = "keep-alive", description = "Keep renewing a lease until you press Ctrl-C or the lease is revoked.", mixinStandardHelpOptions = true)
 final class LeaseKeepAliveCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

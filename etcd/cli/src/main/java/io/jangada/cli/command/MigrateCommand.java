@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
  * Checks the arguments of etcdutl's {@code migrate}, which converts data between the formats of etcd's versions. Jangada has a format of
  * its own, so there is nothing to convert. The commands below this one move a running cluster.
  */
-@Command(name = "migrate", description = "Migrate a running cluster. Without a subcommand, check a data directory's compatibility with an etcd version.", subcommands = {
+@Command(name = "migrate", description = "Migrate a running cluster between etcd and Jangada, or between two Jangada clusters. Without a subcommand, check a data directory's compatibility with an etcd version.", subcommands = {
     MigrateCheckCommand.class, MigrateFollowCommand.class,
     MigrateSwitchCommand.class}, mixinStandardHelpOptions = true)
 public final class MigrateCommand implements Callable<Integer> {

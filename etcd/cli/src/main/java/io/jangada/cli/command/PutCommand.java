@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Writes a key. */
-@Command(name = "put", description = "Write a key. Put -- before a VALUE that starts with a dash.", mixinStandardHelpOptions = true)
+@Command(name = "put", description = "Write a key. If VALUE starts with a dash, type -- before it.", mixinStandardHelpOptions = true)
 public final class PutCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -23,7 +23,7 @@ final class RoleRevokePermissionCommand implements Callable<Integer> {
     @Mixin
     private PermissionKeys keys = new PermissionKeys();
 
-    @Parameters(paramLabel = "ROLE KEY [ENDKEY]", arity = "0..*", description = "Role, and the key or range as granted.")
+    @Parameters(paramLabel = "ROLE KEY [ENDKEY]", arity = "0..*", description = "Role name, and the key or key range exactly as it was granted.")
     private List<String> arguments = List.of();
 
     @Override

@@ -18,7 +18,8 @@ public final class TxnCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Option(names = {"-i", "--interactive"}, description = "Prompt for each part.")
+    @Option(names = {"-i",
+        "--interactive"}, description = "Prompt for the comparisons, the success commands and the failure commands.")
     private boolean interactive;
 
     @Parameters(arity = "0..*", hidden = true)

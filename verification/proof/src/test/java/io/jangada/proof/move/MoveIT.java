@@ -346,7 +346,7 @@ class MoveIT {
             String endpoint = "https://127.0.0.1:" + proxy.port();
             assertThat(sites.migrate("switch", jangada, endpoint, "--max-pause=1s", "--wait=3m")
                     .exits(1)).contains(
-                            "the source is open again: the write pause exceeded --max-pause of 1s");
+                            "the source is open again for writes: the write pause exceeded --max-pause of 1s");
         }
         assertThat(isFenced(jangada)).isFalse();
     }

@@ -33,7 +33,7 @@ final class BackupMetrics {
         gauge("incomplete_chains",
                 "Backup chains that are missing history within the retention period.",
                 () -> (double) status.incompleteChainCount());
-        seconds("keep", "The retention period that applies; 0 if unknown.", status::keepMillis);
+        seconds("keep", "The backup retention period in effect; 0 if unknown.", status::keepMillis);
         seconds("max_lag", "The value of --max-lag.", settings.lagMax()::toMillis);
         seconds("snapshot_interval", "The value of --snapshot-interval.",
                 settings.snapshotInterval()::toMillis);

@@ -40,7 +40,7 @@ final class BackupRunCommand implements Callable<Integer> {
     @Option(names = "--keep", paramLabel = "DURATION", description = "How long to keep history (default: the period stored in DEST by an earlier run, or 7d).")
     private @Nullable String keep;
 
-    @Option(names = "--accept-loss-before", paramLabel = "TIME", description = "Stop reporting history that is missing before this RFC 3339 time. Deletes nothing.")
+    @Option(names = "--accept-loss-before", paramLabel = "TIME", description = "Stop warning about missing backup history that is older than this RFC 3339 time. Deletes nothing.")
     private String acceptedLoss = "";
 
     @Option(names = MetricsPort.FLAG, paramLabel = "HOST:PORT", description = "Serve Prometheus /metrics here, without TLS (default: disabled).")

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 /** The flag that makes a snapshot file suit an etcd before 3.7. */
 public final class OlderEtcdOption {
-    @Option(names = "--for-older-etcd", description = "Write a file compatible with etcd 3.4 to 3.6. Needs free space for a second copy beside it.")
+    @Option(names = "--for-older-etcd", description = "Write a file compatible with etcd 3.4 to 3.6. Needs free space for a second copy of the file in the same directory.")
     private boolean isSet;
 
     boolean isSet() {

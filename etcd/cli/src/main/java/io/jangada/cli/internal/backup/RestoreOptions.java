@@ -39,7 +39,7 @@ public final class RestoreOptions {
     @Option(names = "--initial-cluster", defaultValue = "", description = "The new cluster's members, as NAME=URL,… (default: only this member).")
     private String initialCluster = "";
 
-    @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster", description = "Distinguishes clusters with identical addresses (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster", description = "Token for the new cluster, which distinguishes it from other clusters with the same addresses (default: ${DEFAULT-VALUE}).")
     private String initialClusterToken = "";
 
     @Option(names = "--initial-advertise-peer-urls", defaultValue = "http://localhost:2380", description = "Peer URLs to advertise (default: ${DEFAULT-VALUE}).")
@@ -93,7 +93,8 @@ public final class RestoreOptions {
             if (new SnapshotContent(snapshot, snapshot.size()).isClosedByAMove()) {
                 StandardError.say(
                         "Warning: jangada migrate had blocked writes on this cluster when the snapshot was taken,"
-                                + " because a different cluster was serving them. If that cluster is permanently"
+                                + " because a different cluster was accepting the writes instead. If that other"
+                                + " cluster is permanently"
                                 + " lost, start the restored members, and enable writes with:"
                                 + " jangada migrate switch --without-source --endpoints LOST --dest-endpoints RESTORED");
             }

@@ -27,14 +27,14 @@ record Agreement(List<MemberView> views) {
         return difference("clusters", view -> view.cluster() + " (" + view.origin() + ")")
                 .map(sides -> sides
                         + ". This is a split brain. First save the data of each cluster, because you will lose the"
-                        + " writes of all but one. Then choose one cluster, uninstall, delete the claims of all"
-                        + " other pods, and install again");
+                        + " writes of all but one. Then choose one cluster, uninstall the Helm release, delete the"
+                        + " volume claims of all pods outside that cluster, and install again");
     }
 
     /** Describes the difference, unless all name one leader and the same members. */
     Optional<String> dissent() {
         return views.stream().filter(view -> view.leader().isEmpty()).findFirst()
-                .map(view -> view.name() + " knows no leader")
+                .map(view -> view.name() + " has no leader")
                 .or(() -> difference("leaders", MemberView::leader))
                 .or(() -> difference("members", view -> view.members().toString()));
     }

@@ -99,7 +99,8 @@ final class FoundingRules {
         for (Release.Claim claim : claims) {
             if (claim.ordinal() >= replicas) {
                 return new Wait("volume " + claim.ordinal() + " has no pod, and may hold data:"
-                        + " run helm upgrade with a higher value of members, or delete its claim to give up that data");
+                        + " raise the chart value 'members' with helm upgrade, or delete the volume's claim to"
+                        + " give up that data");
             }
             if (claim.isTerminating()) {
                 return new Wait("the volume claim of pod " + claim.ordinal()
@@ -144,7 +145,7 @@ final class FoundingRules {
     }
 
     private Optional<String> objection(int ordinal) {
-        return switch (reports.getOrDefault(ordinal, new PodReport.Silent("not asked yet"))) {
+        return switch (reports.getOrDefault(ordinal, new PodReport.Silent("not contacted yet"))) {
             case PodReport.Silent(String reason) ->
                 Optional.of("may hold data, and does not answer (" + reason + ")");
             case PodReport.EarlierRelease ignored ->

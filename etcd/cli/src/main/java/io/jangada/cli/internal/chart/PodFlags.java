@@ -33,8 +33,8 @@ record PodFlags(FlagValues flags) {
     void checkName() throws ConfigException {
         if (!name().matches(".+-\\d{1,9}") || !flags.text(PEER_URL).contains("//" + name() + ".")) {
             throw new ConfigException("--name is " + name()
-                    + ", but must be the pod's name, which must also be the first label of the host name in --"
-                    + PEER_URL);
+                    + ", but must be the pod's name, and the host name in --" + PEER_URL
+                    + " must start with that name");
         }
     }
 

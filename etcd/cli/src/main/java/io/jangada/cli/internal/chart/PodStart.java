@@ -94,7 +94,8 @@ public final class PodStart {
             volume.endFounding();
         } catch (IOException failed) {
             LOGGER.warn(
-                    "the cluster is bootstrapped, but the marker file 'founding' cannot be deleted; check the volume: {}",
+                    "the cluster is bootstrapped, but the pod cannot delete the file 'founding', which marks a"
+                            + " bootstrap in progress; check the volume: {}",
                     FileErrors.message(failed));
         }
     }
@@ -137,7 +138,8 @@ public final class PodStart {
         return switch (rules.decide()) {
             case FoundingRules.Found(var claims) -> {
                 LOGGER.info(
-                        "no volume of this release holds data, so this pod is bootstrapping cluster={} members={}",
+                        "no volume of this Helm release holds data, so this pod is bootstrapping a new cluster"
+                                + " cluster={} members={}",
                         rules.proposal(), claims.size());
                 if (claims.size() > 1) {
                     // The pod is silent while its member starts. The others should hear the proposal first.
@@ -150,8 +152,8 @@ public final class PodStart {
             case FoundingRules.Wait(String reason) -> {
                 port.explain(unused
                         .map(directory -> directory
-                                + " holds a member's data, but is not the --data-dir: set --data-dir to that"
-                                + " directory to use the data")
+                                + " holds a member's data, but is not the --data-dir, so this pod does not"
+                                + " bootstrap a new cluster: check whether --data-dir has changed")
                         .orElse(reason));
                 yield Optional.empty();
             }

@@ -53,7 +53,7 @@ final class Rollout {
             case Step.Wait(String reason) -> "waiting: " + reason;
             case Step.MarkFounded ignored -> {
                 objects.markFounded();
-                yield "the cluster exists: members with an empty volume join it from now on";
+                yield "marked the cluster as bootstrapped: from now on, a pod with an empty volume joins this cluster";
             }
             case Step.EvictPod(var pod) -> {
                 objects.evict(pod);

@@ -152,9 +152,9 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
         return switch (report) {
             case PodReport.Silent(String reason) -> ": " + reason;
             case PodReport.Empty empty -> ": its data directory is empty, and " + empty.waiting();
-            case PodReport.Member(var view) when view.leader().isEmpty() -> ": it knows no leader"
+            case PodReport.Member(var view) when view.leader().isEmpty() -> ": it has no leader"
                     + (view.members().size() > wanted
-                            ? ", and its cluster has %1$s members. If this persists, upgrade with at least %1$s members"
+                            ? ", and its cluster has %1$s members. If this persists, run helm upgrade with at least %1$s members"
                                     .formatted(view.members().size())
                             : "");
             case PodReport.Member ignored -> "";

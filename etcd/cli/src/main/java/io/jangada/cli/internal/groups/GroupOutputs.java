@@ -88,7 +88,7 @@ final class GroupOutputs {
             return "too few hosts responded to tell how many more failures the group can survive";
         }
         return switch (survives.getAsInt()) {
-            case 0 -> "the group survives no further failure";
+            case 0 -> "the group cannot survive another failure";
             case 1 -> "the group survives 1 more failure";
             default -> "the group survives " + survives.getAsInt() + " more failures";
         };

@@ -30,14 +30,15 @@ final class RecoveryOutputs {
                         + plan.id());
         if (!plan.abandonedGenerations().isEmpty()) {
             output.warn(
-                    "the group was recovered before: this plan loses all writes that were made in the recovered generations "
+                    "the group was recovered before, and each recovery starts a new history (a generation): this"
+                            + " plan loses all writes that were made in the recovered generations "
                             + plan.abandonedGenerations());
         }
         plan.missing().stream().filter(survey.hosts()::containsKey)
                 .forEach(id -> output.warn("the host of the missing member "
                         + Long.toHexString(id)
-                        + " is up: if it has the group's data, start or reconnect the group there first. If it"
-                        + " reports lost-data, check that it started on the right volume"));
+                        + " is up: if it has the group's data, start or reconnect the group there first. If the"
+                        + " host reports that it has lost data, check that it started on the right volume"));
         return GroupOutputs.withWarnings(output, survey);
     }
 
@@ -49,14 +50,15 @@ final class RecoveryOutputs {
                 ? "Group " + group + " is recovered, and is serving requests on member " + member
                         + "."
                 : "Group " + group
-                        + " is recovered, but is not serving requests yet. Next, restart the program of member "
+                        + " is recovered, but is not serving requests yet. Next, restart the application that hosts member "
                         + member
-                        + ", or have that program start the group. Wait until the group has a leader.");
+                        + ", or have that application start the group. Wait until the group has a leader.");
         output.note("To bring an old member back, add its host to --hosts, and then:");
         output.note(
                 "  1. Save its writes: jangada groups export " + group + " NAME --member MEMBER");
         output.note(
-                "  2. In its program, destroy the group, delete its state, and start it with GroupStart.JOIN.");
+                "  2. In that member's application, destroy the group, delete its state, and start the group with"
+                        + " GroupStart.JOIN.");
         output.note("  3. jangada groups add " + group + " MEMBER ADDRESS");
         return output;
     }

@@ -64,7 +64,7 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--allow-gaps", description = "Restore the keys even if some revisions since --at cannot be checked for later writes.")
     private boolean allowsGaps;
 
-    @Option(names = "--assume-active", description = "Confirm that an encrypted Namespace was not yet terminating at --at.")
+    @Option(names = "--assume-active", description = "Confirm that the Kubernetes namespace was not yet terminating at the point given by --at. The command cannot check this if the Namespace object is encrypted.")
     private boolean assumesActive;
 
     @Option(names = "--limit", paramLabel = "N", defaultValue = ""

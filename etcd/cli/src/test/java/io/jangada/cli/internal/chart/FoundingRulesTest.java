@@ -57,7 +57,7 @@ class FoundingRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a b c, Found", "a b c d, not asked yet"})
+    @CsvSource({"a b c, Found", "a b c d, not contacted yet"})
     void anAgreementLastsOnlyAsLongAsTheProposal(String meanwhile, String decision) {
         rules.see(3, claims("a b c"));
         rules.hear(1, report("empty:abc"));

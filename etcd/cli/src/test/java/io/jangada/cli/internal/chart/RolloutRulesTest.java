@@ -130,7 +130,7 @@ class RolloutRulesTest {
             AVAILABLE:Ap01 AVAILABLE:Bp13 AVAILABLE:Bp13   | different clusters: pod-0 has A (p), pod-1 has B (p)
             AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:Aq03   | pod-2 has A (q). This is a split brain
             AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE*:Ap23  | different leaders
-            AVAILABLE:Ap_3 AVAILABLE:Ap_3 AVAILABLE:Ap_3   | pod-0 knows no leader
+            AVAILABLE:Ap_3 AVAILABLE:Ap_3 AVAILABLE:Ap_3   | pod-0 has no leader
             AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:Ap04   | different members
             AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:silent | pod 2 is not available: timed out
             AVAILABLE:Ap03 AVAILABLE:Ap03 AVAILABLE:empty  | its data directory is empty, and it waits

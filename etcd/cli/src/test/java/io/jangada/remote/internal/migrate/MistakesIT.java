@@ -149,7 +149,7 @@ class MistakesIT extends TwoClusters {
     void closedSourceOpensWithoutItsTarget() {
         move(etcd);
         assertThat(run("switch --without-source, no --endpoints", jangada).fails())
-                .contains("Name that cluster with --endpoints");
+                .contains("Pass that cluster's addresses in --endpoints");
         jangada.stop();
 
         assertThat(runBriefly("switch --abort", etcd).fails())
@@ -190,7 +190,7 @@ class MistakesIT extends TwoClusters {
         var renewals = LeaseGrpc.newBlockingV2Stub(etcd.asRoot()).leaseKeepAlive();
         renewals.write(LeaseKeepAliveRequest.newBuilder().setID(7).build());
         assertThat(renewals.read().getTTL()).isPositive();
-        assertThat(move(etcd)).contains("Streams that renew leases: 1.",
+        assertThat(move(etcd)).contains("Lease keep-alive streams: 1.",
                 "would believe that it still holds its lock");
 
         renewals.halfClose();

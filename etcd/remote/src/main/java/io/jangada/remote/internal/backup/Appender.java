@@ -297,7 +297,8 @@ final class Appender implements AutoCloseable {
         if (watches.received() > stored && !isCleanStop) {
             job.say("warning: discarding the buffered revisions " + (stored + 1) + " to "
                     + watches.received()
-                    + ", which this command could not add to chain " + last.header().getChain()
+                    + ", which this command could not add to backup chain "
+                    + last.header().getChain()
                     + "; \"jangada backup list\" shows what you can restore");
         }
         watches.close();

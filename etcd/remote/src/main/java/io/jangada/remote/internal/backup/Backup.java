@@ -150,7 +150,7 @@ public final class Backup {
         hasListed = true;
         ChainEnd end = ChainEnd.find(chains, source, job);
         if (isNewcomer && mayWriterCloseGap(end)) {
-            job.say("waiting for the \"backup run\" process that writes chain "
+            job.say("waiting for the other \"backup run\" process that writes backup chain "
                     + end.last().header().getChain()
                     + ", because it may still store revisions that the cluster has already compacted");
             awaitStop(Calls.deadline(

@@ -112,14 +112,16 @@ final class HistoryRecord {
             return Optional.empty();
         }
         String kept = chain.hasPeriod()
-                ? Coverage.periodText(chain.keepMillis()) + " as DEST records, not "
+                ? Coverage.periodText(chain.keepMillis())
+                        + " of history (the retention period stored in DEST), not "
                         + Coverage.periodText(wantedMillis(chain))
-                : "all files, because DEST records no period";
+                : "all files, because no retention period is stored in DEST";
         return Optional
                 .of("keeping " + kept
-                        + ": a second \"backup run\" may be using DEST, so this one does not shorten"
+                        + ": a second \"backup run\" may be using DEST, so this process does not shorten"
                         + " the retention period. To set the period, stop every \"backup run\" on DEST, and start"
-                        + " one with --keep. If one was killed, or DEST is full, wait three minutes before you start it");
+                        + " one with --keep. If a process was killed, or DEST is full, wait three minutes before"
+                        + " you start the new one");
     }
 
     private void notice(String line) {

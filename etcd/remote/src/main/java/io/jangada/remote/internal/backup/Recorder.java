@@ -73,9 +73,9 @@ final class Recorder implements AutoCloseable {
                 job.history().stoodBy();
             }
             job.status().stored(last().header());
-            job.say("standing by, because the \"backup run\" that last wrote chain "
+            job.say("standing by, because the \"backup run\" process that last wrote backup chain "
                     + last().header().getChain()
-                    + " may still be running; this command takes over if that one stops writing");
+                    + " may still be running; this command takes over if that process stops writing");
         }
     }
 
@@ -266,7 +266,7 @@ final class Recorder implements AutoCloseable {
                 if (!appender.matches(next)) {
                     job.say("warning: " + last().next()
                             + " was written by a different process, and does not match this cluster's revisions;"
-                            + " checking again which chain to use");
+                            + " checking again whether to continue this backup chain or start a new one");
                     return false;
                 }
                 if (next.content().getObservation().hasUsers()) {

@@ -76,7 +76,8 @@ final class Retention {
         }
         ChainFacts own = inventory.chain(last.getChain()).orElseThrow(
                 () -> new IOException(
-                        "the files of chain " + last.getChain() + " are missing or unreadable"));
+                        "the files of backup chain " + last.getChain()
+                                + " are missing or unreadable"));
         keepMillis = job.history().keepMillis(own);
         if (keepMillis == 0) {
             job.say("keeping all old files until you set a retention period: restart this command with --keep");
@@ -149,10 +150,10 @@ final class Retention {
     void freeSpace(BackupHeader last) throws IOException {
         plan(last);
         if (expired.isEmpty()) {
-            job.say("cannot free space, because no file has expired. If DEST is full, add space. Alternatively,"
-                    + " wait three minutes and restart this command with a shorter --keep: less than the time span"
-                    + " in \"backup list\" minus one --snapshot-interval. A shorter --keep does not apply to"
-                    + " chains that may be from a different cluster; copy those elsewhere, and then remove them");
+            job.say("cannot free space, because no file has expired. If DEST is full, add space. Or wait three"
+                    + " minutes, and restart this command with a shorter --keep. Files expire only if --keep plus"
+                    + " --snapshot-interval is less than the time span that \"backup list\" shows. --keep does not"
+                    + " apply to backup chains that may be from a different cluster; copy those elsewhere, and then remove them");
         }
         if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {
             delete();
@@ -185,6 +186,6 @@ final class Retention {
         // A batch can fail in part. A chain's last segment must go last, because it shows whose files are left.
         job.files().destination().deleteAll(names.subList(0, names.size() - 1));
         job.files().destination().delete(names.getLast());
-        job.say("deleted the old files of chain " + chain + ": " + names.size());
+        job.say("deleted the old files of chain " + chain + ": " + names.size() + " in total");
     }
 }

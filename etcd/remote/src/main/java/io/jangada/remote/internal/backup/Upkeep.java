@@ -242,7 +242,7 @@ final class Upkeep implements AutoCloseable {
         List<Span> spans = chain.spans();
         if (spans.isEmpty() || spans.getLast().end().getNumber() < last.getNumber()) {
             if (isKnown) {
-                job.say("chain " + last.getChain()
+                job.say("backup chain " + last.getChain()
                         + " has lost files, so the backup will take a new snapshot. "
                         + String.join("; ", chain.problems()));
             }

@@ -44,7 +44,7 @@ public record Segment(BackupSegment content, ByteString sha256, ByteString packe
     public void requireAfter(ByteString previous) throws DamagedFileException {
         if (!header().getPrevious().equals(previous)) {
             throw new DamagedFileException(FileName.of(header(), FileName.Kind.SEGMENT),
-                    "does not continue the file before it: it expects a different checksum for that file");
+                    "does not continue the previous backup file: the checksum that it records for that file does not match");
         }
     }
 }

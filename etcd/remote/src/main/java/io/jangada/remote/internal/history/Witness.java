@@ -50,7 +50,7 @@ public final class Witness {
         }
         if (end.get() != revision) {
             return notCompared(chain,
-                    "the chain ends at revision " + end.get() + ", but the cluster was read"
+                    "the backup chain ends at revision " + end.get() + ", but the cluster was read"
                             + " at revision " + revision);
         }
         return compare(chain);
@@ -78,7 +78,7 @@ public final class Witness {
         } catch (IOException | UncheckedIOException failed) {
             if (!Thread.currentThread().isInterrupted() && retries.tryAcquire()) {
                 throw new IOException(
-                        "cannot compare chain " + chain.number() + " with the cluster yet: "
+                        "cannot compare backup chain " + chain.number() + " with the cluster yet: "
                                 + FileErrors.message(failed),
                         failed);
             }
@@ -110,7 +110,8 @@ public final class Witness {
             throw Calls.interrupted();
         }
         files.progress().say(
-                "warning: cannot compare chain " + chain.number() + " with the cluster: " + cause);
+                "warning: cannot compare backup chain " + chain.number() + " with the cluster: "
+                        + cause);
         return Optional.of(Doubt.NOT_COMPARED);
     }
 }

@@ -28,7 +28,9 @@ record Access(Move move) {
         StandbyRecord record = arbiter().change(StandbyChange.newBuilder().setClaim(true))
                 .getRecord();
         if (record.getSource() != (move.target().isJangada() ? move.source().clusterId() : 0)) {
-            throw Calls.notYet("a concurrent \"migrate switch\" has just committed its switch");
+            throw Calls.notYet(
+                    "another \"migrate switch\" process has just switched the clusters, so the"
+                            + " migration state must be checked again");
         }
         unfence(move.source(), fences);
         return record.getAttempt();
@@ -133,7 +135,7 @@ record Access(Move move) {
         if (standing.isFilling()) {
             throw CommandFailure.error(
                     "cannot enable writes on the target, because it has received only part of the source's"
-                            + " snapshot: continue with the source, or restore a backup");
+                            + " snapshot. If the source is still available, keep using it");
         }
     }
 

@@ -114,7 +114,9 @@ final class Attempt {
         Deadline end = Calls.deadline(patience);
         for (Deadline round = Calls.deadline(Duration.ZERO); round.isExpired();) {
             if (end.isExpired()) {
-                throw notFollowing("the target lags by more than a quarter of --max-pause");
+                throw notFollowing(
+                        "the target's replication lag is too high to switch: it must be below a quarter"
+                                + " of --max-pause");
             }
             leases.read();
             round = Calls.deadline(pauseMax.dividedBy(4));
@@ -146,10 +148,12 @@ final class Attempt {
         if (difference.isPresent()) {
             throw Calls.notYet(difference.get() + (move.target().isJangada()
                     ? ""
-                    : ". etcd cannot change a lease that has keys: if this repeats, switch after that lease has expired"));
+                    : ". An etcd target cannot update a lease that has keys attached: if this error repeats, run"
+                            + " \"migrate switch\" after that lease has expired"));
         }
         if (!target.hasUsers()) {
-            throw Calls.notYet("the users or roles changed during the switch");
+            throw Calls
+                    .notYet("the users or roles changed during the switch; run this command again");
         }
         if (move.target().revision() != compared) {
             throw new Diverged("the target has revisions after " + compared
@@ -194,8 +198,8 @@ final class Attempt {
         if (!alarms.equals(List.of(fence)) || move.source().revision() != compared
                 || move.source().followed() != 0) {
             throw Calls.notYet(
-                    "a different process changed the source's alarms during the switch; check for a"
-                            + " second switch, or a script that disarms alarms");
+                    "a different process changed the source's alarms or state during the switch; check for a"
+                            + " second \"migrate switch\", or a script that disarms alarms");
         }
     }
 
@@ -212,7 +216,8 @@ final class Attempt {
 
     static CommandFailure notSwitched(Standing source, String reason) {
         return CommandFailure.error("not switched, and the source "
-                + (source.acceptsWrites() ? "is open again" : source.access()) + ": " + reason);
+                + (source.acceptsWrites() ? "is open again for writes" : source.access()) + ": "
+                + reason);
     }
 
     /* Makes no call, because the time of the pause may be over. */

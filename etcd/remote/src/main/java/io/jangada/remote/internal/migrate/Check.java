@@ -96,7 +96,7 @@ public final class Check {
     private void alarms(Look look) {
         List<String> found = new ArrayList<>();
         if (look.source().isFenced()) {
-            found.add("a switch has blocked writes on the source");
+            found.add("\"migrate switch\" has blocked writes on the source");
         }
         look.source().otherAlarms().forEach(alarm -> found.add("the source " + alarm));
         look.target().otherAlarms().forEach(alarm -> found.add("the target " + alarm));

@@ -77,7 +77,7 @@ final class EtcdTarget implements Target {
         side.alarm(AlarmAction.ACTIVATE, Fences.of(move.source().clusterId(), 0));
         throw CommandFailure.error(reason + ". " + Look.again(move).told()
                 .spelledOut(
-                        "Writes on the target stay blocked. To start over, keep its data directory, restore a"
+                        "Writes on the target stay blocked. To start over, keep the target's data directory, restore a"
                                 + " snapshot of the source into a new directory, and run `follow`."));
     }
 
@@ -95,8 +95,8 @@ final class EtcdTarget implements Target {
         if (revision != skippedCompaction && mayPutADeletedKey(revision)) {
             skippedCompaction = revision;
             move.progress().say("skipping the compaction at revision " + revision
-                    + " on the target, because etcd could lose a key if this revision deletes and recreates one; the"
-                    + " target waits for the next compaction");
+                    + " on the target, because this revision may delete and recreate a key, and an etcd bug would"
+                    + " then lose that key; the target waits for the next compaction");
         }
         return revision != skippedCompaction;
     }

@@ -79,8 +79,8 @@ record EtcdWriter(Side side) {
         throw new NeedsSnapshot("etcd refuses revision " + revision.number() + ", which needs "
                 + ops.size() + " operations and "
                 + EtcdOps.txn(ops).getSerializedSize()
-                + " bytes: raise etcd's --max-txn-ops, or --max-request-bytes of etcd and of this"
-                + " command, and run \"migrate follow\" again");
+                + " bytes: raise etcd's --max-txn-ops, or raise --max-request-bytes for both etcd and this"
+                + " command. Then run \"migrate follow\" again");
     }
 
     private RequestOp withoutUnchangedParts(RequestOp op) {

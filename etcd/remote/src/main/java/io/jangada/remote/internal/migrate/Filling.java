@@ -78,7 +78,8 @@ final class Filling {
         }
         batch.setIsLast(true).setCompactRevision(compactRevision);
         send();
-        move.progress().say("filled the target up to revision " + revision(last));
+        move.progress()
+                .say("loaded the snapshot into the target, up to revision " + revision(last));
     }
 
     private void row(ByteBuffer key, ByteBuffer value) throws IOException {
@@ -142,7 +143,7 @@ final class Filling {
                 throw CommandFailure.error("revision " + revision(last)
                         + " has a key-value pair of "
                         + batchBytes
-                        + " bytes: raise --max-request-bytes of the target and of this command above that");
+                        + " bytes: raise --max-request-bytes above that size, for both the target and this command");
             }
             if (Objects.equals(refused.getStatus().getDescription(),
                     EtcdError.NO_SPACE.status().getDescription())) {

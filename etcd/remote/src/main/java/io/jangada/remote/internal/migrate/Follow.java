@@ -74,7 +74,7 @@ public final class Follow {
                 }
             });
             move.progress().say(
-                    "a switch has enabled writes on the target: there is nothing more to follow");
+                    "\"migrate switch\" has enabled writes on the target: there is nothing more to follow");
         } catch (RuntimeException failed) { // An interrupt ends calls, waits and reads of files, each with its own exception.
             if (setRunner(null).isPresent()) {
                 throw failed;
@@ -276,6 +276,6 @@ public final class Follow {
                         + (move.source().revision() - revision) + " behind"
                         + (move.source().alarms().stream().noneMatch(Fences::isFence)
                                 ? ""
-                                : "; a switch has blocked writes on the source"));
+                                : "; \"migrate switch\" has blocked writes on the source"));
     }
 }

@@ -124,7 +124,8 @@ final class Histories {
         if (!wanted.getKvsList().equals(present.getKvsList())
                 || wanted.getMore() != present.getMore()) {
             throw new Diverged(
-                    "they have different keys or values at revision " + next.getRevision());
+                    "the source and the target have different keys or values at revision "
+                            + next.getRevision());
         }
         if (wanted.getMore()) {
             next.setKey(wanted.getKvsList().getLast().getKey().concat(Side.ZERO))

@@ -19,9 +19,9 @@ final class SourceClients {
         long watchCount = members.stream().mapToLong(one -> one.openCalls("Watch")).sum();
         int unknownCount = source.client().endpoints().size() - members.size();
         if (renewalCount + watchCount > 0) {
-            progress.say("the source still has clients. Streams that renew leases: " + renewalCount
-                    + ". Streams that watch: " + watchCount
-                    + ", including one for \"migrate follow\" until it exits. Point the clients at the target, and"
+            progress.say("the source still has clients. Lease keep-alive streams: " + renewalCount
+                    + ". Watch streams: " + watchCount
+                    + " (a running \"migrate follow\" counts as one). Point the clients at the target, and"
                     + " run this command again for a new count.");
         } else if (unknownCount == 0) {
             progress.say("the source has no clients that renew leases or watch.");
@@ -31,7 +31,8 @@ final class SourceClients {
                     + " of the source's members do not serve /metrics, so they may still have clients.");
         }
         progress.say(
-                "Leave no client on the source: it would believe that it still holds its lock, while the target"
+                "Move every client off the source. A client that stays there would believe that it still holds its"
+                        + " lock, while the target"
                         + " grants that lock to a different client.");
     }
 }

@@ -86,7 +86,8 @@ public final class Switch {
                         + Duration.ofNanos(System.nanoTime() - pause.begunNanos()).toMillis()
                         + " ms"
                         + pause.shortestTtlSeconds()
-                                .map(ttl -> "; the shortest lease lasts " + ttl + " s").orElse(""));
+                                .map(ttl -> "; the shortest lease TTL is " + ttl + " s")
+                                .orElse(""));
         report(end);
     }
 
@@ -128,7 +129,7 @@ public final class Switch {
         move.progress().say("1. Point the clients at the target before their leases expire.");
         move.progress().say(
                 "2. Stop the source, which still serves stale reads. Or, to allow a rollback, run \"migrate"
-                        + " follow\" with the endpoints exchanged.");
+                        + " follow\" with --endpoints and --dest-endpoints swapped.");
     }
 
     /** Reopens the source after a switch that was interrupted. */
@@ -157,8 +158,8 @@ public final class Switch {
             Standing target = Standing.of(move.target());
             if (target.isFenced() && !target.record().hasSourceMembers()) {
                 throw CommandFailure.error(Look.describe(move.target(), Optional.of(target))
-                        + ", so another cluster may accept writes in its place. Name that cluster with"
-                        + " --endpoints, even if it is lost");
+                        + ", so a different cluster may be accepting the writes instead. Pass that cluster's"
+                        + " addresses in --endpoints, even if that cluster is lost");
             }
             return target.record().getSourceMembers().getEndpointsList();
         });

@@ -349,7 +349,7 @@ public final class Changes
 
     /** Ends the watch. The revisions that have arrived stay readable. */
     void cancel() {
-        end(Calls.notYet("the watch is closed"));
+        end(Calls.notYet("this command has closed its watch"));
     }
 
     @Override

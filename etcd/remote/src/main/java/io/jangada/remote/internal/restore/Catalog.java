@@ -54,7 +54,8 @@ public final class Catalog {
         }
         if (only != 0) {
             throw CommandFailure.error(
-                    files.destination() + " has no chain " + only + "; the available chains are "
+                    files.destination() + " has no chain number " + only
+                            + "; the available chains are "
                             + all.stream().map(Chain::number).toList());
         }
         return new Catalog(files, moments, all);
@@ -137,8 +138,9 @@ public final class Catalog {
     public void warnIfAmbiguous() throws IOException {
         ChainChoice choice = ChainChoice.among(chains);
         if (choice.candidates(new Moment.Latest()).size() > 1) {
-            files.progress().say("warning: a restore of the latest state needs --chain: "
-                    + String.join("; ", choice.doubts()));
+            files.progress().say(
+                    "warning: a restore of the latest state needs --chain to choose between the backup's histories: "
+                            + String.join("; ", choice.doubts()));
         }
     }
 

@@ -34,7 +34,8 @@ final class ChainChoice {
             Chain.loadEnds(chains);
         } catch (IOException failed) {
             throw new IOException(
-                    FileErrors.message(failed) + ". To read only one chain, add --chain", failed);
+                    FileErrors.message(failed) + ". To read only one backup chain, add --chain",
+                    failed);
         }
         ChainChoice choice = new ChainChoice(archivedPast(chains));
         for (Chain chain : chains.subList(choice.archived.size(), chains.size())) {
@@ -87,8 +88,8 @@ final class ChainChoice {
     List<String> doubts() throws IOException {
         List<String> doubts = new ArrayList<>();
         if (!archived.isEmpty()) {
-            doubts.add("ignoring the chains up to chain " + archived.getLast().number()
-                    + ", because they are archived");
+            doubts.add("ignoring the backup chains up to chain " + archived.getLast().number()
+                    + ", because their files are in archive storage");
         }
         for (int i = 1; i < branches.size(); i++) {
             Chain first = branches.get(i).getFirst();

@@ -69,8 +69,9 @@ public record Moments(Clock clock, LocalZone localZone) {
             return new Moment.AtRevision(Long.parseLong(text));
         }
         if (text.matches("\\d{4}-\\d\\d-\\d\\d|today|yesterday")) {
-            throw refusal(typed, "is a whole day: add the time, as in \"" + text + " 00:00\" or \""
-                    + text + " 23:59:59\"");
+            throw refusal(typed,
+                    "is a date without a time: add the time, as in \"" + text + " 00:00\" or \""
+                            + text + " 23:59:59\"");
         }
         Matcher time = TIME.matcher(text);
         Matcher date = DATE_OUTPUT.matcher(text.replaceAll("\\h+", " "));

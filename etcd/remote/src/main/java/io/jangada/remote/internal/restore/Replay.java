@@ -115,7 +115,7 @@ final class Replay {
                     + ", so it does not know when the revisions in that interval were written. Choose a different"
                     + " time or a revision number: --at "
                     + revision
-                    + " is the last revision known to be older");
+                    + " is the last revision known to be from before the requested time");
         }
     }
 

@@ -23,33 +23,36 @@ record Succession(Chain older, Chain newer) {
             return Optional.empty();
         }
         if (older.last().isEmpty() || newer.first().isEmpty() || newer.last().isEmpty()) {
-            return because("one of them has no readable segment");
+            return because("one of the two backup chains has no readable revision file");
         }
         Kinship kinship = Kinship.of(older, newer);
         if (kinship == Kinship.SAME_RUN) {
             // Two commands can record one cluster, so these chains may overlap.
             return end(older).getRevision() <= end(newer).getRevision()
                     ? Optional.empty()
-                    : because("the newer chain ends at a lower revision");
+                    : because("the newer backup chain ends at a lower revision than the older one");
         }
         if (kinship == Kinship.OTHER) {
-            return because("they were recorded from clusters with different IDs or addresses");
+            return because(
+                    "the two backup chains were recorded from clusters with different IDs or addresses");
         }
         if (kinship == Kinship.SAME_ADDRESS || start().getDivergedChain() == older.number()
                 || start().getRevision() < end(older).getRevision()) {
-            return because("the cluster was restored, copied or emptied in between");
+            return because(
+                    "the cluster was restored, copied or emptied between the two backup chains");
         }
         if (mayOverlap()) {
-            return because("both may have been recording at the same time");
+            return because("the two backup chains may have been recorded at the same time");
         }
         return kinship == Kinship.UNKNOWN && skipsRevisions()
                 ? because(
-                        "revisions are missing between them, as after a restore with a revision bump")
+                        "revisions are missing between the two backup chains, as after a restore with a revision bump")
                 : Optional.empty();
     }
 
     private Optional<String> because(String reason) {
-        return Optional.of("chain " + newer.number() + " may not continue chain " + older.number()
+        return Optional.of("backup chain " + newer.number()
+                + " might not be a continuation of chain " + older.number()
                 + ": " + reason);
     }
 

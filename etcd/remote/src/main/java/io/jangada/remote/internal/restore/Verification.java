@@ -63,7 +63,7 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
                 tryToRestore(newest.chain(), span.get());
             } else {
                 problems.add(
-                        "chain " + newest.chain().number()
+                        "backup chain " + newest.chain().number()
                                 + " cannot be restored to its latest state, because a"
                                 + " required file is missing or unusable");
             }

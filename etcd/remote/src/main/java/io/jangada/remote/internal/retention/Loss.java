@@ -8,7 +8,7 @@ public record Loss(long chain, long fromMillis, long toMillis) {
     /** The loss and its remedies, for the operator. */
     public String text() {
         Instant end = Instant.ofEpochSecond(toMillis / 1_000 + 1);
-        return "chain " + chain + " is missing history between "
+        return "backup chain " + chain + " is missing history between "
                 + Instant.ofEpochSecond(fromMillis / 1_000) + " and " + end
                 + ", which is within the retention period. Put the missing files back, or accept the loss: restart"
                 + " \"backup run\" with --accept-loss-before "

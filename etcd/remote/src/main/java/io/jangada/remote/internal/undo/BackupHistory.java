@@ -82,7 +82,9 @@ final class BackupHistory {
         Optional<String> doubt = doubt(coverage);
         if (doubt.isPresent() && !isNamed) {
             throw CommandFailure.error(
-                    doubt.get() + ". If it is the right chain, add --chain " + chain.number() + ":",
+                    doubt.get()
+                            + ". If you are sure that this is the right backup chain, add --chain "
+                            + chain.number() + ":",
                     catalog.describe(coverage));
         }
         doubt.ifPresent(this::warn);
@@ -148,7 +150,7 @@ final class BackupHistory {
     }
 
     private Optional<String> doubt(Coverage coverage) {
-        String chain = "chain " + coverage.chain().number();
+        String chain = "backup chain " + coverage.chain().number();
         if (coverage.cluster() != cluster.clusterId()) {
             return Optional.of(chain + " is of cluster " + GoText.id(coverage.cluster())
                     + ", but this command is connected to cluster "

@@ -107,7 +107,7 @@ final class ClusterHistory {
             }
             if (!tellsProgress) {
                 notes.accept(side.product()
-                        + " at this endpoint cannot confirm that the list is complete.");
+                        + " at this endpoint cannot confirm that the list is complete, so some deletions may be missing.");
             }
             found.addAll(olderOfNamespace);
             return List.copyOf(found);

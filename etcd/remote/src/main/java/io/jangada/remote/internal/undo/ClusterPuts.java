@@ -93,7 +93,7 @@ final class ClusterPuts implements AutoCloseable {
     }
 
     private @Nullable Changes open(Side side) {
-        Changes.requireReachable(side, seenRevision, "history that undo has read");
+        Changes.requireReachable(side, seenRevision, "undo command");
         if (mustPoll) {
             return null;
         }

@@ -48,7 +48,8 @@ final class PlanWriter {
                             ? Calls.text(call)
                             : String.valueOf(failed.getMessage()),
                     List.of("At least " + writtenCount + " of " + Tally.keys(plan.count())
-                            + " were restored. To continue, rerun the command with the plan's revision as --at."));
+                            + " were restored. To continue, rerun the command with --at set to the revision shown"
+                            + " in the plan above."));
         }
     }
 

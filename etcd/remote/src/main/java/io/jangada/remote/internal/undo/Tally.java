@@ -106,7 +106,8 @@ final class Tally {
         }
         if (count(Fate.CONFLICT) > 0) {
             problems.add("kept the later writes to " + keys(count(Fate.CONFLICT))
-                    + ". To replace those, rerun the command with --overwrite");
+                    + ". To replace them with the"
+                    + " old values, rerun the command with --overwrite");
         }
         String heading = problems.isEmpty() ? "" : "not all keys were restored: ";
         if (count(Fate.RACED) > 0) {

@@ -164,7 +164,7 @@ public final class Undo {
         KeyValue key = selected.objectIn(past).orElseThrow(() -> withChoices("revision "
                 + origin.revision()
                 + " has no key " + GoText.quoted(selected.objectKey())
-                + ": check the name, give the API server's --etcd-prefix as KEY, or choose another --at"));
+                + ": check the namespace name, check that KEY is the API server's --etcd-prefix, or choose a different --at"));
         KubernetesObject object = new KubernetesObject(key.getValue());
         if (object.isTerminating()) {
             long before = (origin.terminatingSince() == 0
@@ -183,7 +183,7 @@ public final class Undo {
                             + ", is encrypted or in an unknown format",
                     List.of("When Kubernetes deletes a namespace, it writes the Namespace object once before it"
                             + " deletes the contents, and again later.",
-                            "Choose an --at before the first of those writes, and add --assume-active."));
+                            "Choose an --at from before the deletion of the namespace started, and add --assume-active."));
         }
         return origin;
     }
@@ -214,13 +214,14 @@ public final class Undo {
     private void summarize(Origin origin, boolean hasChanges, Tally tally) {
         long revision = origin.revision();
         boolean isDeletion = origin.isDeletion() && namespace == null;
-        String hint = "revision " + revision + " is itself a deletion. To undo that one, use --at "
+        String hint = "revision " + revision
+                + " is itself a deletion. To undo that deletion, use --at "
                 + (revision - 1);
         if (!hasChanges) {
             throw isDeletion
                     ? CommandFailure.error("nothing to undo: " + hint)
-                    : withChoices("nothing to undo: no key of revision " + revision
-                            + " was deleted or changed since");
+                    : withChoices("nothing to undo: no selected key that existed at revision "
+                            + revision + " has been deleted or changed since then");
         }
         out.accept("Plan for revision " + revision + ":");
         tally.printCounts();
@@ -230,7 +231,8 @@ public final class Undo {
         if (namespace == null
                 && tally.count(Fate.PUT_BACK_OLDER) + tally.count(Fate.CREATED_AND_DELETED) > 0) {
             out.accept(
-                    "Note: some deleted keys had newer values. To get those, leave out --at, and choose a revision from the list.");
+                    "Note: some deleted keys had newer values than at this revision. To restore those values, run"
+                            + " the command without --at to list the deletions, and choose a revision from that list.");
         }
     }
 
@@ -238,8 +240,8 @@ public final class Undo {
         return CommandFailure.error("nothing was written: " + gap, List.of(
                 backup == null
                         ? "If a backup has the later revisions, add --backup."
-                        : "If \"backup run\" is only behind, wait for it and rerun the command.",
-                "To write this plan, add --allow-gaps. This may restore keys that were deleted on purpose in the"
+                        : "If \"backup run\" is lagging, wait for it to catch up and rerun the command.",
+                "To restore the keys anyway, add --allow-gaps. This may restore keys that were deleted on purpose in the"
                         + " revisions that could not be read."));
     }
 

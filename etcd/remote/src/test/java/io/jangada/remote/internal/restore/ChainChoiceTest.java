@@ -43,7 +43,8 @@ class ChainChoiceTest {
                 .append(drillRounds, 9);
         production.append(5, writes);
 
-        backup.assertRefuses(LATEST, "Choose a chain", "chain 2 may not continue chain 1");
+        backup.assertRefuses(LATEST, "Choose a chain",
+                "chain 2 might not be a continuation of chain 1");
         backup.assertRefuses(drill.time(), "Choose a chain");
         backup.assertRefuses(drill.revision(), "Choose a chain");
         assertThat(backup.restore(LATEST, 1)).isEqualTo(production.end());
@@ -84,7 +85,8 @@ class ChainChoiceTest {
 
         backup.assertRefuses(LATEST, "Choose a chain");
         assertThat(backup.restore(restored.time())).isEqualTo(restored.end());
-        assertThat(backup.lines).anyMatch(line -> line.contains("may not continue chain 1"));
+        assertThat(backup.lines)
+                .anyMatch(line -> line.contains("might not be a continuation of chain 1"));
 
         backup.store.objects.headMap("chain-000002").clear();
         assertThat(backup.restore(LATEST)).isEqualTo(restored.end());
@@ -117,8 +119,8 @@ class ChainChoiceTest {
         assertThat(new Verification(backup.files, new Moments(Clock.systemUTC()), tempDir).run(0)
                 .problems())
                 .contains(
-                        "chain 1 cannot be restored to its latest state, because a required file is missing or unusable",
-                        "chain 2 cannot be restored to its latest state, because a required file is missing or unusable");
+                        "backup chain 1 cannot be restored to its latest state, because a required file is missing or unusable",
+                        "backup chain 2 cannot be restored to its latest state, because a required file is missing or unusable");
         assertThat(backup.lines).anyMatch(line -> line.contains("needs --chain"));
     }
 

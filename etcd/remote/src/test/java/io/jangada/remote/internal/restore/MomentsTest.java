@@ -85,7 +85,7 @@ class MomentsTest {
     @CsvSource(textBlock = """
             2026-10-25 02:30,     Choose 2026-10-25T02:30:00.000+02:00 or 2026-10-25T02:30:00.000+01:00
             2026-03-29 02:30,     does not exist in Europe/Berlin
-            2026-10-20,           is a whole day
+            2026-10-20,           is a date without a time
             2026-02-30 10:00,     is not a valid date
             Thu Jul  1 14:05:30 UTC 2026, is not a valid date
             Wed Jul  1 14:05:30 CST 2026, Replace CST with its offset

@@ -29,7 +29,7 @@ final class CredentialErrors {
             return "the server returned HTTP " + refused.statusCode();
         }
         if (cause instanceof ClassNotFoundException) {
-            return "profiles of \"aws login\" and \"aws sso login\" are not supported; use credential_process or keys";
+            return "profiles of \"aws login\" and \"aws sso login\" are not supported; use credential_process or access keys";
         }
         // The SDK shades its parser, whose messages quote the input.
         if (cause.getClass().getName().contains(".jackson.")) {

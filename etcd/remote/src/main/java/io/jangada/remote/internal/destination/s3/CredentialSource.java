@@ -89,7 +89,7 @@ record CredentialSource(String name, Supplier<AwsCredentialsProvider> providers)
                 .filter(file -> Files.isDirectory(file)
                         || (Files.exists(file) && !Files.isReadable(file)))
                 .findFirst().map(file -> new CredentialSource(file.toString(), () -> {
-                    throw SdkClientException.create("it is not a readable file");
+                    throw SdkClientException.create("the path is not a readable file");
                 }));
     }
 
