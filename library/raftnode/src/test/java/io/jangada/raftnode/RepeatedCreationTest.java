@@ -268,7 +268,8 @@ class RepeatedCreationTest {
         assertThat(hosts.node(id, 1).details().problems())
                 .filteredOn(problem -> problem.kind().equals(GroupProblem.OUTNUMBERED))
                 .map(GroupProblem::explanation).singleElement().asString()
-                .contains(words, "destroy this group on this host", "GroupStart.JOIN");
+                .contains(words, "destroy this group on this host", "GroupStart.JOIN")
+                .endsWith("there, and start it");
     }
 
     private void assertFails(long id, String words) {

@@ -2,6 +2,7 @@
 package io.jangada.client.internal;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
@@ -42,7 +43,8 @@ public sealed interface Outcome {
 
     /** The attempt has no result. The constructor cuts a long explanation, which may quote the application. */
     record Failed(Failure failure, String explanation) implements Outcome {
-        private static final int CHARS_MAX = 1_000;
+        /** The failure of a recovery may quote a whole problem. */
+        private static final int CHARS_MAX = MemberDetails.Problem.CHARS_MAX + 500;
 
         public Failed {
             explanation = explanation.substring(0, Math.min(explanation.length(), CHARS_MAX));

@@ -23,7 +23,11 @@ public record MemberDetails(long group, int generation, int version, RaftStatus 
 
     /** See {@link GroupProblem}. The constructor cuts a long explanation, which may quote the application. */
     public record Problem(String kind, String explanation) implements GroupProblem {
-        private static final int CHARS_MAX = 500;
+        /**
+         * Bounds the size of a response that lists many groups. Jangada's own texts must fit, with their paths and member lists, because
+         * they end in advice. This is no limit of the protocol: a client of release 0.5.0 reads any length, and keeps 500 characters.
+         */
+        public static final int CHARS_MAX = 2_000;
 
         public Problem {
             explanation = explanation.substring(0, Math.min(explanation.length(), CHARS_MAX));
