@@ -68,7 +68,9 @@ final class Attempt {
         if (opens
                 ? reply.outcome() instanceof Outcome.Done
                 : reply.outcome() instanceof Outcome.Opened) {
-            fail(Failure.UNKNOWN, "the host's response has the wrong type for this request");
+            fail(Failure.UNKNOWN,
+                    "the host's response has the wrong type for this request, so the outcome of the"
+                            + " request is unknown");
             return;
         }
         placement = reply.placement();

@@ -31,7 +31,8 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
         silent.keySet().retainAll(seeds);
         if (!silent.isEmpty()) {
             throw refusal(
-                    "a host that did not respond may have its data: " + Surveyor.describe(silent));
+                    "a host that did not respond may have data of the group: "
+                            + Surveyor.describe(silent));
         }
         Declaration plan = planOn(founder());
         Set<Long> asked = new TreeSet<>(plan.hosts());
@@ -39,14 +40,17 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
             if (!asked.contains(id)) {
                 Declaration apart = planOn(id);
                 if (!apart.founders().isEmpty()) {
-                    throw refusal("a separate set of initial members has also bootstrapped it: "
-                            + apart.founders().stream().map(Long::toHexString).toList());
+                    throw refusal(
+                            "a separate set of initial members has also bootstrapped the group: "
+                                    + apart.founders().stream().map(Long::toHexString).toList());
                 }
                 asked.addAll(apart.hosts());
             }
         }
         if (plan.waiting().isEmpty()) {
-            throw refusal("none of its running initial members is waiting because of lost data");
+            throw refusal(
+                    "none of the running initial members is blocked by a data loss, so the declaration would"
+                            + " change nothing");
         }
         return new PlannedDeclaration(plan, asked);
     }

@@ -16,7 +16,8 @@ final class SingleAttempt implements Pending {
             Consumer<CallResult> ended) {
         attempt = new Attempt(host, route, operation, (ignored, answer) -> {
             outcome.complete(answer);
-            ended.accept(new CallResult.Unknown("see the outcome"));
+            ended.accept(new CallResult.Unknown(
+                    "the request has finished; its result is reported separately"));
         });
     }
 

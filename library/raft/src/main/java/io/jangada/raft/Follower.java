@@ -181,7 +181,8 @@ final class Follower implements Role {
          */
         boolean hasRestarted = raft.leader() == 0 && raft.log().last().term() == message.term();
         if (raft.leader() != message.from() && !hasRestarted) {
-            return raft.malformed(message, "TimeoutNow from a member that is not the leader");
+            return raft.malformed(message,
+                    "received TimeoutNow from a member that is not the leader");
         }
         raft.tracer().timeoutNowReceived(message.from(), raft.term());
         takeOverTicks = raft.abstains() ? raft.config().electionTimeoutTicks() : 0;

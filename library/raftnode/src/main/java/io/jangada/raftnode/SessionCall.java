@@ -95,7 +95,8 @@ public final class SessionCall<R> {
 
     private static IllegalStateException misread(SessionAnswer<?> answer) {
         return new IllegalStateException(
-                "internal error: a session call got the unexpected response " + answer);
+                "internal error: a session call got the unexpected response " + answer
+                        + "; please report this error");
     }
 
     /** The first final result counts. */

@@ -87,7 +87,8 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     public SessionStateMachine<R> addedInVersion(int version) {
         if (version < 2) {
             throw new IllegalArgumentException("version is " + version
-                    + ", must be at least 2, because the program had at least version 1 before it added sessions");
+                    + ", must be at least 2: pass the version of your application that introduces sessions, which"
+                    + " must be higher than the version without them");
         }
         return new SessionStateMachine<>(machine, codec, new SessionSetup(setup.limits(), version));
     }
@@ -272,7 +273,8 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
             table.writeTo(new DataOutputStream(sessions));
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "internal error: writing the session table to a byte array failed", e);
+                    "internal error: writing the session table to a byte array failed; please report this error",
+                    e);
         }
         return new Both(at, Bytes.wrap(sessions.toByteArray()), machine.snapshot());
     }

@@ -199,6 +199,7 @@ public final class VirtualEventLoops implements EventLoops {
         if (thrown instanceof Error error) {
             throw error;
         }
-        throw new IllegalStateException("background work failed", thrown);
+        throw new IllegalStateException("a background task threw an exception; see the cause",
+                thrown);
     }
 }

@@ -68,7 +68,7 @@ class AgreedSessionsTest {
 
         assertRefused(withAddedSessions(program), "without addedInVersion");
         program.wrapper = GuardedMachine::new;
-        assertRefused(program, "keep its SessionStateMachine");
+        assertRefused(program, "keep using a SessionStateMachine");
         program.withSessions(MANY).restart(1, 2, 3);
 
         program.assertAllHave("a");
@@ -88,7 +88,7 @@ class AgreedSessionsTest {
         program.start(3).hosts.pause();
 
         assertThat(program.problem(3, GroupProblem.FAILED))
-                .contains("keep its SessionStateMachine");
+                .contains("keep using a SessionStateMachine");
         assertThat(program.lines(3)).isEmpty();
         program.withSessions(MANY).restart(3);
         program.assertAllHave("a");

@@ -164,7 +164,7 @@ class CallOnceTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> applied(call(leader, "x".repeat(bytesMax + 1))))
-                .withMessageContaining((bytesMax + 1) + " bytes, more than " + bytesMax);
+                .withMessageContaining((bytesMax + 1) + " bytes, more than the " + bytesMax);
         assertThatIllegalArgumentException()
                 .isThrownBy(
                         () -> applied(Session.callOnce(node(leader), Bytes.EMPTY, Duration.ZERO)))

@@ -252,7 +252,8 @@ class DirectoryFaultsTest {
 
             Files.delete(Path.of(only.saves().getFirst() + ".manifest"));
             group.pass(11);
-            assertThat(only.problems(GroupProblem.SAVE_FAILED)).contains("it is missing the file",
+            assertThat(only.problems(GroupProblem.SAVE_FAILED)).contains(
+                    "the saved state is missing the file",
                     ".manifest");
         }
     }

@@ -96,7 +96,7 @@ class GroupAdviceTest {
         hosts.stop(1, 1);
         hosts.start(1, Hosts.options(hosts.host(1).groups().getFirst().config()
                 .skippedEntries(Set.of(hosts.node(2, 1).status().last()))));
-        assertThat(awaitFailure()).contains("discard it there", JOIN_EMPTY);
+        assertThat(awaitFailure()).contains("discard the group on that member", JOIN_EMPTY);
 
         hosts.stop(1, 1);
         hosts.write(2, 1, "two");

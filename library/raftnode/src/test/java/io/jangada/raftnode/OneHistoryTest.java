@@ -132,7 +132,7 @@ class OneHistoryTest {
         hosts.pause();
 
         assertThat(node(4).status().term()).as("the term before any campaign").isOne();
-        assertThat(problems(4)).contains("destroy the group on this host, start it again");
+        assertThat(problems(4)).contains("destroy the group on this host, start the group again");
         hosts.destroy(GROUP, 4, 5);
         hosts.begin(GROUP, 4, 5);
         restart(1);
@@ -248,7 +248,8 @@ class OneHistoryTest {
         assertFenced("conflicting recoveries", 1, 3, 4, 5);
 
         assertThat(exportedLines(other)).containsExactly("first", "other");
-        assertThatThrownBy(() -> plan(chosen)).hasMessageContaining("recover it on member 4");
+        assertThatThrownBy(() -> plan(chosen))
+                .hasMessageContaining("recover the group on member 4");
         RecoveryPlan plan = recover(4);
         hosts.destroy(GROUP, other);
         add(4, other);

@@ -95,7 +95,7 @@ class RecoveryInPlaceTest {
         LongStream.of(5, 4, 3).forEach(id -> hosts.stop(id, 1));
 
         assertThatThrownBy(() -> hosts.cluster.result(hosts.node(1, 1).planRecovery()))
-                .hasMessageContaining("recover it on member 2");
+                .hasMessageContaining("recover the group on member 2");
         assertThatThrownBy(() -> hosts.cluster.result(hosts.node(3, 1).planRecovery()))
                 .hasMessageContaining("stopped");
         assertThat(hosts.cluster.result(hosts.node(2, 1).planRecovery()).missing())
@@ -127,7 +127,7 @@ class RecoveryInPlaceTest {
         hosts.startStored(3);
 
         assertThatThrownBy(() -> hosts.cluster.result(hosts.node(3, 1).planRecovery()))
-                .hasMessageContainingAll("may have moved", "Plan on member 4");
+                .hasMessageContainingAll("may have moved", "Plan the recovery on member 4");
     }
 
     /** Member 1 has an equal log and the lower ID, but would refuse to recover. */

@@ -46,7 +46,7 @@ final class SharedLogTest {
     void aGroupThatHasLeftIsDiscarded() throws IOException {
         RaftHost host = cluster.running(1).host();
         assertThatIllegalArgumentException().isThrownBy(() -> host.discard(2))
-                .withMessageContaining("runs");
+                .withMessageContaining("is already running");
         cluster.result(quiet.node().stop());
         write(200);
         assertThat(segments()).as("beside a stopped group").isLessThan(SEGMENTS_MAX);

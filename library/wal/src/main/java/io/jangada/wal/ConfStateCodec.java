@@ -30,7 +30,8 @@ public final class ConfStateCodec {
      */
     public static ConfState decode(Bytes encoded) {
         return decode(encoded.asByteBuffer()).orElseThrow(() -> new IllegalArgumentException(
-                "these " + encoded.size() + " bytes are not an encoded membership"));
+                "cannot decode the membership (ConfState): its " + encoded.size()
+                        + " bytes are malformed"));
     }
 
     static int bytes(ConfState confState) {

@@ -263,8 +263,10 @@ final class Segments {
                     throw notCopied;
                 }
                 LOGGER.log(Level.WARNING,
-                        "old entries not rewritten to a new log segment, so their old segments stay on disk;"
-                                + " check the disk and its free space: " + notCopied.getMessage());
+                        "old entries not rewritten, the log keeps their segments: "
+                                + notCopied.getMessage()
+                                + " hint=\"old WAL files cannot be deleted until their remaining entries are copied"
+                                + " to a new one; check the disk and its free space\"");
                 if (notCopied instanceof DiskFullException) {
                     planner.lackedRoom();
                 } else {

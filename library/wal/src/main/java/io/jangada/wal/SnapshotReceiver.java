@@ -72,7 +72,8 @@ public final class SnapshotReceiver implements AutoCloseable {
             store.checkOwner(header, temporary.path());
             if (header.group() != group || !header.id().equals(id)) {
                 throw new SnapshotDamagedException(temporary.path(), 0,
-                        "it holds the state of group " + header.group() + " at entry " + header.id()
+                        "the file holds the state of group " + header.group() + " at entry "
+                                + header.id()
                                 + ", but group " + group + " at entry " + id + " was expected");
             }
             SnapshotFile file = store.commitReceived(temporary, header, whole.contentId());

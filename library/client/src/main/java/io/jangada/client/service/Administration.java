@@ -129,7 +129,7 @@ final class Administration {
                     .thenApply(plan -> done(AdminAnswers.encode(plan)));
             case LIST, SHOW, RECOVER, PLAN_DECLARATION ->
                 throw new IllegalStateException("internal error: " + call.verb()
-                        + " must be handled by the host, not by a group");
+                        + " must be handled by the host, not by a group; please report this error");
         };
     }
 

@@ -78,7 +78,8 @@ final class ConfirmedRecoveries {
         } catch (IOException | RuntimeException broken) {
             return failed(Failure.RESULT_LOST,
                     "the group was stopped, and its recovery failed: " + broken
-                            + ". Start the group on that host, and create a new plan if it does not serve requests");
+                            + ". Start the group on that host, and create a new recovery plan if the group still"
+                            + " does not serve requests");
         }
         return start(plan.group());
     }

@@ -277,8 +277,8 @@ final class Acceptor {
                     + ": the connecting member has a wrong address for its peer");
         }
         if (hello.from() == identity.memberId() || hello.from() == 0) {
-            throw new ProtocolException("member id " + Long.toHexString(hello.from())
-                    + OWN_ID);
+            throw new ProtocolException("member id " + Long.toHexString(hello.from()) + OWN_ID
+                    + ": each member needs a unique, non-zero ID");
         }
     }
 

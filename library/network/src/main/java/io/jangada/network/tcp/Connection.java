@@ -299,8 +299,8 @@ final class Connection extends ByteToMessageDecoder {
         }
         if (!(cause instanceof IOException)) {
             LOG.log(System.Logger.Level.ERROR,
-                    () -> "something unexpected on a connection with " + remote()
-                            + " caused it to close; please report this stack trace",
+                    () -> "unexpected on a connection with " + remote()
+                            + " hint=\"an unexpected exception closed the connection; please report the stack trace\"",
                     cause);
         }
         close(SocketFailure.reason(cause));

@@ -300,7 +300,8 @@ final class Dialer {
             }
             if (body.getLong() != dialing.hello.to()) {
                 throw new ProtocolException(
-                        "another member answers there; check the peer's address");
+                        "another member answers there: the address configured for this peer belongs to a different"
+                                + " member, so correct it");
             }
             isWelcomed = true;
             features = body.getInt();

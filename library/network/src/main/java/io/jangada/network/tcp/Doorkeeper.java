@@ -58,7 +58,7 @@ final class Doorkeeper {
             return judge.admit(peer, shown);
         } catch (RuntimeException failed) {
             return new Admission.Refused(
-                    "the check whether this peer may connect threw an exception: " + failed);
+                    "an exception occurred while checking whether the peer may connect: " + failed);
         }
     }
 

@@ -196,7 +196,7 @@ final class SnapshotReceive implements Conversation {
     @Override
     public void idle() {
         if (!ended || over) {
-            connection.close("the transfer timed out after no progress");
+            connection.close("the snapshot transfer stalled, and timed out");
         }
     }
 

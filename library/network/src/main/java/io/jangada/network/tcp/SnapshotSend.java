@@ -278,7 +278,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
 
     @Override
     public void idle() {
-        finish(false, "the transfer timed out after no progress for "
+        finish(false, "the transfer timed out, because it made no progress for "
                 + limits.times().snapshotStallMillis() + " ms");
     }
 

@@ -60,8 +60,9 @@ final class AllowedNames {
                 allowed.checkPermitted(name);
                 allowed.checkExcluded(name);
             } catch (NameConstraintValidatorException ignored) {
-                throw new CertificateException(name(certificate) + " has a name that "
-                        + name(authority) + " does not allow: " + name.getName());
+                throw new CertificateException(
+                        name(certificate) + " has a name that violates the name constraints in "
+                                + name(authority) + ": " + name.getName());
             }
         }
     }

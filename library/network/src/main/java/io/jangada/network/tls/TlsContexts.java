@@ -154,9 +154,8 @@ public final class TlsContexts {
                 () -> LOG.log(System.Logger.Level.INFO,
                         "reloaded the TLS files certificate=" + certificate),
                 reason -> LOG.log(System.Logger.Level.WARNING,
-                        () -> "TLS files have changed and are no good;"
-                                + " the previous certificates stay in use until you fix the files: "
-                                + reason));
+                        () -> "TLS files have changed and are no good, the former ones stay in use: "
+                                + reason + " hint=\"fix the new files; no restart is needed\""));
     }
 
     /**
@@ -217,8 +216,9 @@ public final class TlsContexts {
         if (certificate.getNotAfter().toInstant().isBefore(clock.instant())) {
             LOG.log(System.Logger.Level.WARNING,
                     () -> "the certificate in " + tls.certificateFile()
-                            + " has expired, peers will refuse it until you renew it; notAfter="
-                            + certificate.getNotAfter().toInstant());
+                            + " has expired, peers will refuse it; notAfter="
+                            + certificate.getNotAfter().toInstant()
+                            + " hint=\"renew the certificate; no restart is needed\"");
         }
     }
 

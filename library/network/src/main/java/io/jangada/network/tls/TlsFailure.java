@@ -26,17 +26,18 @@ public final class TlsFailure {
 
     private static final int CAUSES_MAX = 16;
     /** Has etcd's text for this situation too: operators and their alerts search logs for it. */
-    private static final String SEE_ITS_LOG = "see its log for the reason (in etcd's words: remote error: tls: bad certificate)";
+    private static final String SEE_ITS_LOG = "see the other end's log for the reason (in etcd's words: remote"
+            + " error: tls: bad certificate)";
     private static final Pattern ALERT = Pattern.compile("fatal alert: (\\w+)");
     /**
      * The other end's alerts about this end's certificate. It never gives more details (RFC 8446,
      * 6.2).
      */
     private static final Map<String, String> ALERTS = Map.of(
-            "certificate_required", "it requires a certificate, but this end sent none",
+            "certificate_required", "a certificate is required, but this end sent none",
             "certificate_expired", "the certificate has expired",
             "certificate_revoked", "the certificate is revoked",
-            "unknown_ca", "it does not trust the CA that issued the certificate",
+            "unknown_ca", "the other end does not trust the CA that issued the certificate",
             "bad_certificate", SEE_ITS_LOG,
             "unsupported_certificate", SEE_ITS_LOG,
             "certificate_unknown", SEE_ITS_LOG,

@@ -89,7 +89,8 @@ class TcpAdmissionTest {
     void failureOfTheAdmissionRefuses() throws Exception {
         assertThat(failure(start(1, true, id -> ADMITTED), start(2, true, peer -> {
             throw new IllegalStateException("broken");
-        }))).contains("the check whether this peer may connect threw").contains("broken");
+        }))).contains("an exception occurred while checking whether the peer may connect")
+                .contains("broken");
     }
 
     @Test

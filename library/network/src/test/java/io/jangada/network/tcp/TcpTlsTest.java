@@ -177,7 +177,7 @@ class TcpTlsTest {
         none.network().addPeer(Members.peer(1, one.address()));
         one.network().addPeer(Members.peer(2, none.address()));
 
-        assertThat(failure(none, 1)).contains("it requires a certificate");
+        assertThat(failure(none, 1)).contains("a certificate is required");
         reaches(one, none, 2);
         assertThat(one.heard().received).isEmpty();
     }

@@ -131,8 +131,9 @@ class CertificateRulesTest {
         row("of an allowed name", narrow, trusted, Wish.of(key, "a.example"), "a.example",
                 ACCEPTED, ACCEPTED);
         for (String host : List.of("a.else", "a.not.example")) {
-            row("of " + host, narrow, trusted, Wish.of(key, host), host, "does not allow",
-                    "does not allow");
+            row("of " + host, narrow, trusted, Wish.of(key, host), host,
+                    "violates the name constraints",
+                    "violates the name constraints");
         }
         TestAuthority below = narrow.below("below-narrow", Wish.of(own)
                 .with(Wish.extension(Extension.basicConstraints, new BasicConstraints(true))));

@@ -140,7 +140,7 @@ public final class MemoryStorage implements Storage {
                 "an append would leave a gap in the log (appended index, last index)", from,
                 lastIndex());
         Invariant.check(from >= tailFirst(),
-                "an append would replace a packed, read-only entry (appended index, first writable index)",
+                "an append would replace a read-only entry (appended index, first writable index)",
                 from,
                 tailFirst());
         remove(position(from), entries.size());

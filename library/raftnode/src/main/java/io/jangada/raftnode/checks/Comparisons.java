@@ -156,7 +156,7 @@ public final class Comparisons implements GroupPart {
         if (before == null || !before.differing().equals(found.differing())) {
             LOGGER.log(group.level(Level.ERROR, "members differ in their states"),
                     "members differ in their states: the state machine is not deterministic,"
-                            + " or it serializes equal states to different bytes (see StateMachine.isComparable) group="
+                            + " or writes equal states in different ways (see StateMachine.isComparable) group="
                             + group.id() + " index=" + found.index() + " members="
                             + hex(found.differing()));
         }

@@ -23,8 +23,8 @@ final class PeerSkips {
     /** Users' log settings may name this logger. */
     private static final Logger LOGGER = System.getLogger(Introductions.class.getName());
     private static final String ADVICE = ". Give all members the same GroupConfig.skippedEntries. If the"
-            + " misconfigured member has taken a snapshot since, stop the group there. Then, if the others still"
-            + " commit writes, discard it there, and start it with"
+            + " misconfigured member has taken a snapshot in the meantime, stop the group on that member. Then, if"
+            + " the other members still commit writes, discard the group on that member, and start it with"
             + " GroupStart.JOIN and an empty state";
 
     private final Groups<Recovery> groups;

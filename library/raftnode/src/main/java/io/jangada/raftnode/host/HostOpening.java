@@ -102,7 +102,7 @@ public final class HostOpening {
     private void openEarly() {
         try {
             open(() -> LOGGER.log(Level.WARNING,
-                    "the member is starting before the application is ready, because {0} called it;"
+                    "the member is starting before the application is ready, because {0} made a call that needs the member;"
                             + " make that call after the application has started",
                     caller()));
         } catch (IOException failed) {

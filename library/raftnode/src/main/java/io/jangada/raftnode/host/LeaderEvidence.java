@@ -28,7 +28,8 @@ record LeaderEvidence(OpenHost host, long group, int generation) {
         }
         if (Generations.of(term) > generation) {
             return Optional.of(
-                    "has a later group with the same number, generation " + Generations.of(term));
+                    "has a re-created or recovered group with the same number, in generation "
+                            + Generations.of(term));
         }
         if (Generations.of(term) == generation && Generations.hasCampaigned(term)
                 && !mayCampaignAlone(stored)) {

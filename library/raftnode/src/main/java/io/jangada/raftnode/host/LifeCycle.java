@@ -192,7 +192,7 @@ public final class LifeCycle {
             LOGGER.log(
                     host.bursts.of(Level.WARNING, "the initial state is ignored", stored.group()),
                     "the initial state passed to RaftHost.create is ignored, because the group has already started"
-                            + " on this host without one: use a different group number, or a different directory"
+                            + " on this host without an initial state: use a different group number, or a different directory"
                             + " for the host group=" + stored.group());
         }
     }
@@ -258,7 +258,7 @@ public final class LifeCycle {
             if (groups.runs(group) || hasReached(data.stored(group), 0)) {
                 throw new IllegalArgumentException(
                         "group " + group
-                                + " already exists on this host: call RaftHost.start to continue it, or"
+                                + " already exists on this host: call RaftHost.start to run the existing group, or"
                                 + " restore the export under a different group number");
             }
             EntryId first = recovery(group).beginFrom(export, config, machine);

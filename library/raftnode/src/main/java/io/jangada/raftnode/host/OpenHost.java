@@ -339,8 +339,8 @@ public final class OpenHost {
             return;
         }
         LOGGER.log(Level.ERROR,
-                "a loop failed, the member stops: an internal thread threw an unexpected"
-                        + " exception. The data is intact; restart the member, and report the stack trace",
+                "a loop failed, the member stops hint=\"an internal thread threw an unexpected exception. The data"
+                        + " is intact; restart the member, and report the stack trace\"",
                 cause);
         groups.postToAll(new GroupEvent.Stop(cause));
     }
@@ -419,8 +419,8 @@ public final class OpenHost {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             LOGGER.log(Level.WARNING,
-                    "not closed in order: the host's shutdown failed or timed out, so a state"
-                            + " machine call or a snapshot may still be running",
+                    "not closed in order hint=\"the host's shutdown failed or timed out, so a state machine call"
+                            + " or a snapshot may still be running\"",
                     e);
         }
     }

@@ -204,7 +204,7 @@ public final class RecoveryPlanner {
             try {
                 accept(own, survey, group.members(), uncommittedTerms(own));
             } catch (CompactedException | UnavailableException unstable) {
-                refuse("its latest log entries are not on disk yet: check the disk, and plan again");
+                refuse("this member's latest log entries are not on disk yet: check the disk, and plan again");
             }
         }
     }
@@ -223,7 +223,7 @@ public final class RecoveryPlanner {
         if (!node.isFenced()) {
             refuseAsStopped();
         } else if (!survey.known().equals(host.generations.of(group.id()))) {
-            refuse("it has just learned of another recovery of the group: check the member's problems in"
+            refuse("this member has just learned of another recovery of the group: check the member's problems in"
                     + " RaftNode.details or jangada groups show before you plan again");
         } else if (!valid.isEmpty()) {
             refuse("the group was already recovered without this member, and members " + valid
@@ -242,9 +242,9 @@ public final class RecoveryPlanner {
 
     private boolean maybeRefuseOwn(RaftStatus own) {
         if (group.status().isRemoved()) {
-            refuse("the group has removed this member: plan on a current member");
+            refuse("the group has removed this member: plan the recovery on a current member");
         } else if (own.applied() == 0 || Generations.isEmptyStart(own.last())) {
-            refuse("this member has no state: plan on a member that has the group's data");
+            refuse("this member has no state: plan the recovery on a member that has the group's data");
         }
         return result.isDone();
     }
@@ -272,8 +272,9 @@ public final class RecoveryPlanner {
                     + survivors.best().getValue().end() + "; this member's log ends at "
                     + own.last();
             refuse(group.members().contains(best)
-                    ? "a different survivor takes precedence: recover it on " + better
-                    : "the group may have moved to other hosts, and may still have a majority there. Plan on "
+                    ? "a different surviving member takes precedence: recover the group on "
+                            + better
+                    : "the group may have moved to other hosts, and may still have a majority there. Plan the recovery on "
                             + better
                             + ". If that member was removed from the group and the members that replaced it are"
                             + " lost, stop the group on that member");
@@ -294,7 +295,7 @@ public final class RecoveryPlanner {
                     Collections.unmodifiableSet(missing),
                     Generations.recoveredStart(before + 1 + rank), survey.known()));
         } catch (IllegalArgumentException noGenerationLeft) {
-            refuse("the group number has no unused generation left: the next "
+            refuse("the group has reached the limit on recoveries and re-creations: the next "
                     + noGenerationLeft.getMessage());
         }
     }

@@ -129,7 +129,8 @@ public final class Compaction {
             } catch (CompactedException | UnavailableException e) {
                 throw new IllegalStateException(
                         "internal error: cannot compact the Raft log, because it is"
-                                + " missing the applied entry at index " + to,
+                                + " missing the applied entry at index " + to
+                                + "; please report this error",
                         e);
             }
         }

@@ -315,7 +315,7 @@ public final class GroupLog implements GroupPart, WalClient {
             } catch (SnapshotOutOfDateException e) {
                 throw new IllegalStateException(
                         "internal error: Raft accepted a snapshot that is no newer than"
-                                + " the stored one",
+                                + " the stored one; please report this error",
                         e);
             }
             durableStateIndex = append.snapshot().index();

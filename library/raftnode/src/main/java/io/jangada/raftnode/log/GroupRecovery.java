@@ -303,13 +303,14 @@ public final class GroupRecovery {
 
     private String describeMissing(AppliedState held) throws IOException {
         String missing = host != null && host.saves() != null
-                ? "no saved state in " + host.saves()
-                : "the state machine has only applied entry " + held.last()
-                        + ", and no intact snapshot file in " + snapshots.directory();
-        return missing + " covers the entries before the log"
+                ? "there is no saved state in " + host.saves()
+                : "the state machine has only applied entries up to " + held.last()
+                        + ", and there is no intact snapshot file in " + snapshots.directory();
+        return missing + " that contains the missing entries"
                 + (snapshots.broken().isEmpty()
                         ? ""
-                        : "; set aside as corrupt: " + snapshots.broken());
+                        : "; these snapshot files were set aside as corrupt: "
+                                + snapshots.broken());
     }
 
     private AppliedState restore(SnapshotFile file) throws IOException {
@@ -346,9 +347,9 @@ public final class GroupRecovery {
         if (host == null || isOnlyVoter(host, held)) {
             throw new IOException(flaw + ". The group has no other member that could repair "
                     + "this one: keep this member's files, and put back the state or the log that is missing."
-                    + " If that is gone and another member leads, remove this member and add it again."
+                    + " If those files are lost and another member leads, remove this member and add it again."
                     + " If no member can become leader, recover the group on a member that has the data."
-                    + " Only if none has it, restore a backup in a new place");
+                    + " Only if no member has the data, restore a backup into new directories");
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members will repair this one if they can elect a leader."
@@ -421,7 +422,8 @@ public final class GroupRecovery {
                         new Snapshot(mark.id(), applied.confState(), Bytes.EMPTY));
             } catch (SnapshotOutOfDateException e) {
                 throw new IllegalStateException(
-                        "internal error: an empty log storage rejected a snapshot as outdated", e);
+                        "internal error: an empty log storage rejected a snapshot as outdated; please report this error",
+                        e);
             }
         }
         /* The log may lack the latest commit index, but applied entries are committed. */

@@ -47,8 +47,8 @@ public record PageReader(Group group, Inbox inbox, GroupStorage storage, StoredG
             return;
         }
         LOGGER.log(group.level(Level.ERROR, "old entries cannot be read"),
-                "old entries cannot be read, lagging members get a snapshot instead: check the disk group="
-                        + group.id() + " index=" + from,
+                "old entries cannot be read, lagging members get a snapshot group="
+                        + group.id() + " index=" + from + " hint=\"check the disk\"",
                 failure);
         group.readFailed();
         compaction.force(applied);

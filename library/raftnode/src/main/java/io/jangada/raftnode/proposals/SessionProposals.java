@@ -117,15 +117,15 @@ public final class SessionProposals<R> implements GroupPart {
         if (sessions != null && sessions.hasExpiredByConfiguration() && !hasWarned) {
             hasWarned = true;
             LOGGER.log(group.level(Level.WARNING, "calls of an earlier release have expired"),
-                    "calls of an earlier release have expired: this member did not apply logged calls whose"
-                            + " sessions had expired under the configured "
+                    "calls of an earlier release have expired by the configured "
                             + sessions.limits()
-                            + ". If the earlier release ran with different limits, this member's state is missing"
-                            + " those calls: configure the earlier limits again. Keep this member's data, unless"
-                            + " the other members are a majority and none of them has run with the wrong limits."
-                            + " In that case, they repair this member after you call RaftHost.discard and start it"
-                            + " with GroupStart.JOIN and an empty state machine group="
-                            + group.id());
+                            + ": if that release ran with other limits, this member lacks calls;"
+                            + " then set those limits again. Keep its data,"
+                            + " unless the other members are a majority and none of them has run with the wrong limits: then they repair it"
+                            + " after RaftHost.discard and a start with GroupStart.JOIN and an empty state machine group="
+                            + group.id()
+                            + " hint=\"this member did not apply some logged calls, because their sessions"
+                            + " count as expired under the current SessionLimits\"");
         }
         // The first attempt waits too: this member may still find limits in the entries that it has missed.
         long timeoutTicks = group.config().electionTimeoutTicks();

@@ -316,8 +316,8 @@ public final class Reads implements GroupPart {
         if (reason == DropReason.ANOTHER_LOG) {
             inbox.fail(new IllegalStateException("member " + Long.toHexString(group.memberId())
                     + " has committed more entries of group " + group.id()
-                    + " than its leader: it has the log of another cluster, such as one that was"
-                    + " restored from a backup on this member alone"));
+                    + " than its leader: it has the log of another cluster. This can happen if a backup was"
+                    + " restored on this member alone; check this member's data directory"));
         }
         rounds.dropped(context);
     }

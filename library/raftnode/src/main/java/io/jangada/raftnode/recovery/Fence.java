@@ -110,7 +110,7 @@ public final class Fence {
                 + " entries: "
                 + (last.index() == 0
                         ? ""
-                        : "unless a leader repairs it, destroy the group on this host, start it again, and ")
+                        : "unless a leader repairs this member, destroy the group on this host, start the group again, and ")
                 + "have the leader add this member. If you have destroyed the group on all hosts and want an empty"
                 + " one, stop the group and call RaftHost.create with"
                 + " generation " + (known.newest() + 1));

@@ -100,12 +100,12 @@ public final class FirstEntries {
 
     /* A plain retry would begin the next generation only on the founders whose list has changed. */
     private String adviceWithoutLeader() {
-        return "If the group never accepted a write, destroy it on each initial member, call RaftHost.create with"
-                + " the same list and generation "
-                + (Generations.of(group.status().term()) + 1) + " there, and start it"
-                + (Generations.range(group.status().term()) % 2 == 0
-                        ? ""
-                        : ". Copy its initial state beforehand, and pass it to create again");
+        boolean hasInitialState = Generations.range(group.status().term()) % 2 != 0;
+        return "If the group never accepted a write, "
+                + (hasInitialState ? "first keep a copy of its initial state. Then " : "")
+                + "destroy the group on each initial member, call RaftHost.create on each with identical member lists"
+                + (hasInitialState ? ", that state" : "") + " and generation "
+                + (Generations.of(group.status().term()) + 1) + ", and start the group";
     }
 
     /** Whether this member needs another answer of {@code peer}. */

@@ -105,9 +105,9 @@ public final class FounderCheck implements GroupPart {
         long ownTerm = group.status().term();
         long newestTerm = founders().stream().mapToLong(id -> log(id).term()).reduce(ownTerm,
                 Math::max);
-        return ("member %x bootstrapped %s of group %s, but member %x runs %s, so there is no quorum. If the"
+        return ("member %x bootstrapped %s of group %s, but member %x runs %s, so this member cannot form a quorum. If the"
                 + " others have a leader, destroy this group on this host, and start it with"
-                + " GroupStart.JOIN and an empty state. To give up all its data instead, destroy it on each"
+                + " GroupStart.JOIN and an empty state. To give up all data of the group instead, destroy it on each"
                 + " initial member, call RaftHost.create with generation %s there, and start it")
                 .formatted(group.memberId(), Generations.describe(Generations.range(ownTerm)),
                         group.id(), peer,

@@ -76,9 +76,10 @@ public final class LossScope {
         logs.stream().filter(log -> !hasEntries(log)).forEach(log -> file.add(log.group()));
         if (!logs.isEmpty()) {
             LOGGER.log(Level.WARNING,
-                    "this host has lost data before the upgrade. If one of its groups no longer ran"
-                            + " on its initial members at that time, the earlier release may have let this member vote"
-                            + " before it was repaired: check that group for lost writes (docs/upgrading.md)");
+                    "this host has lost data before the upgrade. If one of its groups had moved away from its"
+                            + " founders, the member may have voted before its repair: check that group for lost"
+                            + " writes (docs/upgrading.md)"
+                            + " hint=\"the founders are the initial members of a group\"");
         }
     }
 
@@ -191,7 +192,7 @@ public final class LossScope {
 
     /** What the user can do for a member that has a loss and no entries. */
     public static String adviceIfNew(long group) {
-        return ("Only if group %s has never run, declare it new: either stop it on each host, call RaftHost.declareNew(%<s),"
+        return ("Only if group %s has never run: stop it on each host, call RaftHost.declareNew(%<s),"
                 + " and start it again; or run jangada groups declare-new %<s").formatted(group);
     }
 }

@@ -178,12 +178,12 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
                 && !status().hasHeardRival()) {
             group.rivalHeard();
             RIVALS_LOGGER.log(group.level(Level.ERROR, "there are two groups of one number"),
-                    "there are two groups of this number, and each acknowledges writes (split brain): member {1}"
-                            + " leads a group in which only it votes, and member {2} leads a group of other"
-                            + " members. Choose the side to keep. On the other side, first export the group,"
-                            + " because it has the only copy of its writes. Then destroy this group there, start"
-                            + " it with GroupStart.JOIN and an empty state, and have the remaining leader add those members"
-                            + " group={0,number,#}",
+                    "there are two groups of this number, and each acknowledges writes: member {1} leads one"
+                            + " alone, and member {2} leads other members. Choose one side, and export the group"
+                            + " on the other: it has the only copy of its writes. Then destroy this group there,"
+                            + " start it with GroupStart.JOIN and an empty state, and let the leader add those"
+                            + " members group={0,number,#}"
+                            + " hint=\"this is a split brain. Decide which side to keep, and take the steps on the side that you give up\"",
                     group.id(), Long.toHexString(group.memberId()), Long.toHexString(leader.id()));
         }
     }

@@ -61,18 +61,19 @@ final class StuckElection {
             hasWarned = true;
             LOGGER.log(group.level(Level.ERROR, "nobody can be elected any more"),
                     "nobody can be elected any more: too many voters have lost data" + advice()
-                            + " group={0,number,#} voters={1} in-order={2}",
+                            + " group={0,number,#} voters={1} in-order={2}"
+                            + " hint=\"in-order counts the voters that have not lost data; they are too few for a majority\"",
                     group.id(), conf.voters().size(), intactVoters);
         }
     }
 
     private String advice() {
         return Generations.isPastStart(group.core().basicStatus().last())
-                ? ", for example because their disks were restored from copies made at different times. Keep all"
-                        + " directories. If a member started without its volume, and none of its groups has been"
-                        + " repaired since, restart it on the volume. Otherwise recover the group from the member"
-                        + " whose log ends with the highest term, and then the highest index. Check its data"
-                        + " first, because a log with a higher term but a lower index may come from a split brain"
+                ? ", as after their disks were put back to copies that were not made at the same moment."
+                        + " Keep all directories. If a member has started without its volume, and none of"
+                        + " its groups was repaired since, restart it on the volume. Otherwise continue the group with the state of the member"
+                        + " whose log ends with the highest term, and then the highest index. But a"
+                        + " higher term with a lower index may be a second history, so check the data first"
                 : ". " + LossScope.adviceIfNew(group.id());
     }
 }

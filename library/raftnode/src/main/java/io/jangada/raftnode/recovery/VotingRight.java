@@ -259,8 +259,9 @@ public final class VotingRight {
                 events.accept(new GroupEvent.BindingsDue());
             } else {
                 superseded();
-                lost("this member was repaired on a different data directory at log index "
-                        + binding.logId() + ", so this directory is out of date");
+                lost("log entry " + binding.logId()
+                        + " records that this member has rejoined the group with a"
+                        + " different data directory, so this directory is out of date");
             }
         }
     }
@@ -393,11 +394,12 @@ public final class VotingRight {
         state = State.LOST_DATA;
         if (wasAlone) {
             log(Level.ERROR,
-                    "member votes alone in a group that has others: its data directory lists it as the"
-                            + " only voter, but was emptied or is an older copy, so the member stops voting. Only if this"
-                            + " directory is correct and you want to abandon the other members: stop them, and then"
-                            + " recover the group on this member (library) or force a new cluster (server)",
-                    " reason=\"" + why + "\"");
+                    "member votes alone in a group that has others, and abstains: its data directory was emptied,"
+                            + " or is an older copy; if it is right, and the others are to be given up, stop them"
+                            + " and recover the group on this member, or force a new cluster",
+                    " reason=\"" + why + "\""
+                            + " hint=\"the data directory lists this member as the only voter, but the group has other members, so this"
+                            + " member stops voting. Abandon the other members only if this directory has the correct data\"");
         } else {
             logLoss(why);
         }

@@ -29,7 +29,7 @@ final class BadSaveException extends IOException {
 
     static BadSaveException lateInLastSave(Path file) {
         return new BadSaveException(late(file).getMessage()
-                + ". If another program put it there, move the file away");
+                + ". If another program created that file, move the file away");
     }
 
     static BadSaveException late(Path file) {

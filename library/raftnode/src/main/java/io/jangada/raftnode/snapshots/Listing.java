@@ -81,7 +81,7 @@ final class Listing {
         for (String name : found.keySet()) {
             if (!attributes(name).isDirectory() && !attributes(name).isRegularFile()) {
                 throw TreeNames.refusal(name,
-                        "it is a symbolic link or a special file; use a hard link or a copy");
+                        "the path is a symbolic link or a special file; use a hard link or a copy");
             }
             items.add(originals
                     .computeIfAbsent(identity(name),

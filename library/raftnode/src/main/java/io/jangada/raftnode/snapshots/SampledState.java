@@ -95,7 +95,7 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
             try {
                 if (!hash(tree).equals(contents)) { // A record that ends with its own CRC-32C keeps the file's checksum.
                     throw new InvalidFilesException(
-                            "a file that an earlier save() wrote has changed since");
+                            "a file was modified after save() had written it; saved files must never change");
                 }
             } catch (InvalidFilesException | NoSuchFileException changed) {
                 throw new IOException(Saves.explain(changed) + ". " + SaveHealth.LINK_RULE,

@@ -142,7 +142,8 @@ final class SaveCall {
         listing.names().stream().filter(name -> now.isOverwrittenSince(listing, name)).findFirst()
                 .ifPresent(name -> LOGGER.log(Level.WARNING,
                         "a file's timestamp changed between save() and the computation of its checksum, so the"
-                                + " saved state may include later commands. " + SaveHealth.LINK_RULE
+                                + " saved state may wrongly include commands that were applied after save(). "
+                                + SaveHealth.LINK_RULE
                                 + " file="
                                 + scratch.resolve(name)));
     }

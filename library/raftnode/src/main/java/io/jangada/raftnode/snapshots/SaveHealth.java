@@ -115,7 +115,7 @@ final class SaveHealth {
                     + ". Members that received this saved state as a snapshot are missing that file");
         } catch (InvalidFilesException | NoSuchFileException damaged) {
             flawed(last, Saves.explain(damaged) + ". " + LINK_RULE
-                    + ". If the live state is intact, call RaftNode.takeSnapshot to save it again");
+                    + ". If the running state machine's data is intact, call RaftNode.takeSnapshot to save it again");
         } catch (IOException | RuntimeException failed) { // The disk, or the application's neverChanges.
             flawed(last, failed.toString());
         }
@@ -204,7 +204,7 @@ final class SaveHealth {
                 .add(new MemberDetails.Problem(GroupProblem.SAVE_FAILED, why));
         if (applied.index() == 0 && !saves.reachesLog(0)) {
             saveFailed.accept("the last saved state is missing from " + saves.root()
-                    + ", so the member leaves the DirectoryState's own files untouched until a leader sends a"
+                    + ", so the member leaves the files that your DirectoryState works on untouched until a leader sends a"
                     + " snapshot. If there is no leader, put the saved state back, or use those files as the"
                     + " initial state of a new group");
         }

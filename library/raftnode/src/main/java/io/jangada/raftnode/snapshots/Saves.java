@@ -108,7 +108,7 @@ public final class Saves {
             Manifest manifest = sets.readManifest(directory, true);
             if (!sets.isOwn(manifest)) {
                 throw new InvalidFilesException(
-                        "it belongs to a different group: cluster %x, group %d"
+                        "the saved state belongs to a different group: cluster %x, group %d"
                                 .formatted(manifest.clusterId(), manifest.group()));
             }
             return StoredSave.of(sets.disk, new SharedSet(sets, directory), manifest,
@@ -150,19 +150,19 @@ public final class Saves {
                 + ": " + explain(why)
                 + (why instanceof InvalidFilesException
                         ? ". " + SaveHealth.LINK_RULE
-                                + "; if yours does, do not restart any other member"
+                                + "; if your implementation overwrites such files, do not restart any other member"
                         : "")
                 + ". If the other members commit writes and their saved states are intact, discard the group on"
                 + " this host, and start it with"
-                + " GroupStart.JOIN. Otherwise keep all files, and use the DirectoryState's own files as the"
-                + " initial state of a new group. If your state lives in memory, its only files are in this saved"
-                + " directory, which does not include later commands",
+                + " GroupStart.JOIN. Otherwise keep all files, and use the files that your DirectoryState works on as the"
+                + " initial state of a new group. If your state lives in memory, the only files are those of this"
+                + " saved state, which is missing the commands that were applied after it was saved",
                 why);
     }
 
     /** Says what is wrong with a stored save. */
     static String explain(IOException flaw) {
-        return (flaw instanceof NoSuchFileException ? "it is missing the file " : "")
+        return (flaw instanceof NoSuchFileException ? "the saved state is missing the file " : "")
                 + flaw.getMessage();
     }
 

@@ -474,7 +474,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             inbox.fail(wrongProgram);
             throw new IOException(
                     "this member's version of the application cannot read the leader's snapshot, so"
-                            + " the group stops on this member",
+                            + " the group stops on this member; run the same application version and state machine as the leader",
                     wrongProgram);
         }
         bindings.offered(offer.header().snapshot());
@@ -491,7 +491,9 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         ReceivedSnapshot taken = incoming.take(id);
         if (taken == null) {
             throw new IllegalStateException(
-                    "internal error: no received file for the accepted snapshot " + id);
+                    "internal error: Raft accepted the snapshot " + id
+                            + ", but its file was not received; please"
+                            + " report this error");
         }
         restore = new Restore(taken, meters.begin(Step.RESTORING, id.index()));
         // The state machine takes a set of files over, so only a stream can be sent on. A directory state sends its save.

@@ -51,7 +51,7 @@ final class TreeNames {
         String last = name.substring(split);
         if (!directories.contains(name.substring(0, split))
                 || last.chars().allMatch(one -> one == '.')) {
-            throw refusal(name, "it is not inside the snapshot's directories");
+            throw refusal(name, "the path is not inside the snapshot's directories");
         }
         if (last.chars().anyMatch(one -> one == '\\' || Character.isISOControl(one))) {
             throw refusal(name, "file names must not contain backslashes or control characters");

@@ -116,9 +116,9 @@ public final class Group {
             effects.add(new GroupEffect.Introduce());
             if (isBacklogFull) {
                 LOGGER.log(level(Level.WARNING, "the state machine lags"),
-                        "the state machine lags, and the log is at its limit on the disk: this member acts as if"
-                                + " its disk were full until the state machine catches up group="
-                                + id());
+                        "the state machine lags, and the log is at its limit on the disk group="
+                                + id()
+                                + " hint=\"this member acts as if its disk were full until the state machine catches up\"");
             }
         }
         decideOnDisks(effects);

@@ -54,7 +54,9 @@ public final class SlowDisk {
         if (!told) {
             told = true;
             LOGGER.log(Level.WARNING,
-                    "the disk is slow: an fsync of the WAL is still running, which delays writes millis={0}",
+                    "the disk is slow: a force of the log takes millis={0}"
+                            + " hint=\"an fsync of the WAL is still running, which delays writes;"
+                            + " reduce competing I/O, or use a faster disk\"",
                     Duration.ofNanos(nanos).toMillis());
             slow.accept(nanos);
         }

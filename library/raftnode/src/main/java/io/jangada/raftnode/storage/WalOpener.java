@@ -44,9 +44,9 @@ public record WalOpener(Disk disk, Path directory, WalConfig config, WalIdentity
             }
             int count = Wal.setAside(disk, directory);
             LOGGER.log(Level.ERROR,
-                    "the log was damaged and is set aside: the corrupt WAL files are kept, and the"
-                            + " peers will repair this"
-                            + " member segments=" + count,
+                    "the log was damaged and is set aside, the peers repair this member segments="
+                            + count
+                            + " hint=\"the corrupt WAL files are kept; check the disk\"",
                     damaged);
             return openOnce();
         }

@@ -338,9 +338,8 @@ public final class WalWriter {
         } catch (WalFullException noRoom) {
             if (!full) {
                 LOGGER.log(Level.WARNING,
-                        "disk full, nothing is written until there is room: free or add disk"
-                                + " space, and the member resumes automatically: "
-                                + noRoom.getMessage());
+                        "disk full, nothing is written until there is room: " + noRoom.getMessage()
+                                + " hint=\"free or add disk space, and the member resumes automatically\"");
             }
             full = true;
             setLow(true);
@@ -474,7 +473,8 @@ public final class WalWriter {
         boolean isLow = wal.isLow();
         if (isLow && !low) {
             LOGGER.log(Level.WARNING,
-                    "disk nearly full, this member refuses proposals until there is room: free or add disk space");
+                    "disk nearly full, this member refuses proposals until there is room"
+                            + " hint=\"free or add disk space\"");
         }
         setLow(isLow);
         if (isLow && !isRoomCheckDue) { // The leaders may send nothing more that this member would write.

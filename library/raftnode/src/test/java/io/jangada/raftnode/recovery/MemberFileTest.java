@@ -61,7 +61,8 @@ class MemberFileTest {
     void theRecordOfAnotherMemberIsRefused() throws IOException {
         open(1);
         assertThatIOException().isThrownBy(() -> open(2))
-                .withMessage(FILE + " belongs to cluster 7 member 1, not to cluster 7 member 2");
+                .withMessage(FILE + " belongs to cluster 7 member 1, not to cluster 7 member 2"
+                        + ": check the data directory, the cluster ID and the member ID");
     }
 
     @Test

@@ -107,12 +107,14 @@ final class SaveChecks implements DirectoryProbe.Listener {
         kept.keySet().removeAll(saved.sample().files().keySet());
         kept.entrySet().retainAll(last.sample().files().entrySet());
         if (!kept.isEmpty()) {
-            throw afterLoad("the state still has files that were created after that save: "
-                    + kept.keySet());
+            throw afterLoad(
+                    "the state still has files that were created after the loaded snapshot was saved: "
+                            + kept.keySet());
         }
         if (comparesBytes && !again.contents().equals(saved.sample().contents())) {
             throw afterLoad(
-                    "its next save differs from the loaded one (if equal states can have different bytes, call"
+                    "calling save() again writes different contents than were loaded (if equal states can have"
+                            + " different bytes, call"
                             + " RaftCluster.stopComparing)");
         }
         again.load();
@@ -134,7 +136,7 @@ final class SaveChecks implements DirectoryProbe.Listener {
 
     private static IOException afterLoad(String finding) {
         return new IOException(
-                "after loading an earlier save, " + finding + LOAD_RULE);
+                "after load() of an earlier snapshot, " + finding + LOAD_RULE);
     }
 
     /** Checks the saves of a member whose process has ended, and deletes them. Returns a mistake, because the end must go on. */

@@ -68,8 +68,10 @@ final class StateHistory {
                 throw new AssertionError("in group " + group + ", the state of member "
                         + status.memberId() + " after index " + status.applied()
                         + " differs from the one that member " + first.member()
-                        + " had there. Does the state machine use a clock, random numbers, or the order of a HashSet or a HashMap?"
-                        + " If only the bytes of its snapshots differ, sort them, or call RaftCluster.stopComparing");
+                        + " had at that index. Does the state machine use a clock, random numbers, or the order of"
+                        + " a HashSet or a HashMap?"
+                        + " If only the bytes of its snapshots differ, write the contents in sorted order, or call"
+                        + " RaftCluster.stopComparing");
             }
         });
     }

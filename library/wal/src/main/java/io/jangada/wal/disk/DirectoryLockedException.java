@@ -10,7 +10,8 @@ public final class DirectoryLockedException extends IOException {
 
     /** An exception for {@code directory}. */
     public DirectoryLockedException(Path directory) {
-        super("directory " + directory + " is in use by another member: stop that one, or give this"
-                + " one a directory of its own");
+        super("directory " + directory
+                + " is in use by another member: stop that member, or give this member a"
+                + " directory of its own");
     }
 }

@@ -67,7 +67,8 @@ public interface Disk {
      * @throws IOException if the file system has no hard links, and by default
      */
     default void link(Path existing, Path link) throws IOException {
-        throw new IOException(getClass().getName() + " does not implement link");
+        throw new IOException(getClass().getName()
+                + " does not implement link(), so it cannot create hard links");
     }
 
     /** Deletes a file or an empty directory. Does nothing if it does not exist. */

@@ -90,8 +90,8 @@ public final class FileDisk implements Disk {
             // A link without a target. Opening it reports the problem.
         } catch (IOException refused) {
             LOGGER.log(Level.WARNING,
-                    "other users of the machine may be able to read {0}, because its permissions"
-                            + " could not be restricted: {1}",
+                    "other users of the machine may be able to read {0}: {1}"
+                            + " hint=\"the permissions could not be restricted; make the path accessible only to its owner\"",
                     path, refused);
         }
     }

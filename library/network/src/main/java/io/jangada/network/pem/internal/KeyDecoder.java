@@ -107,7 +107,8 @@ public final class KeyDecoder {
             // The JDK's parser refuses some certificates whose key is good, such as those without an issuer's name.
             case PemBlock.CERTIFICATE, OLD_CERTIFICATE ->
                 sequenceIn(sequenceIn(content, 0), SEQUENCES_BEFORE_KEY);
-            default -> throw new IOException("the PEM block has the type " + block.type());
+            default ->
+                throw new IOException("the PEM block has the unsupported type " + block.type());
         };
     }
 

@@ -23,10 +23,11 @@ public enum CommandForm {
                             case BARE ->
                                 "without sessions: to add them, use SessionStateMachine.addedInVersion";
                             case SESSIONS ->
-                                "with sessions from its start: keep its SessionStateMachine, without addedInVersion, and let any"
-                                        + " wrapper delegate isPersistent to it";
+                                "with sessions from its start: keep using a SessionStateMachine, without"
+                                        + " addedInVersion. If another state machine wraps it, the wrapper must"
+                                        + " delegate isPersistent";
                             case ADDED_SESSIONS ->
-                                "with sessions that were added later: keep its SessionStateMachine, with addedInVersion";
+                                "with sessions that were added later: keep using a SessionStateMachine, with addedInVersion";
                         });
     }
 }

@@ -344,7 +344,7 @@ class PeerMessageTest {
         for (int tag : new int[]{0, 1, 3, 256}) {
             var second = new Kind<>(tag, ProtocolVersion.V1, Integer.class, FieldReader::int32);
             assertThatThrownBy(() -> new MessageTable<Number>(Set.of(3), List.of(first, second)))
-                    .hasMessageStartingWith("Integer has the tag " + tag);
+                    .hasMessageStartingWith("message type Integer has the tag " + tag);
         }
     }
 
