@@ -124,7 +124,8 @@ class EtcdServerTest {
                     .listenClientUrls("http://127.0.0.1:" + busy.getLocalPort())
                     .initialCluster("other=http://127.0.0.1:2").build();
             assertThatThrownBy(() -> EtcdServer.start(config)).isInstanceOf(StartException.class)
-                    .hasMessage("--initial-cluster does not name this member, \"m\"");
+                    .hasMessage(
+                            "--initial-cluster does not name this member, \"m\": add the member to the list, or correct --name");
         }
         assertThat(folder).isEmptyDirectory();
     }
