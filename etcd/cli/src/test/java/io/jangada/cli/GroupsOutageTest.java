@@ -147,7 +147,7 @@ class GroupsOutageTest {
         assertThat(run(1, "declare-new 6")).contains("no known host has started group 6");
         requireNonNull(services.get(2L)).close();
         assertThat(run(1, "declare-new 5"))
-                .contains("a host that did not respond may have its data");
+                .contains("a host that did not respond may have data of the group");
         seeds.remove(service(2));
 
         String plan = planId(await("declare-new 5", "Members [2] would start to vote"));

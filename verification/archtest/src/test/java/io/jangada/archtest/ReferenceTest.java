@@ -42,7 +42,7 @@ class ReferenceTest {
     @Test
     void theTableOfReleasesIsCurrent() throws IOException {
         assertCurrent("docs/upgrading.md",
-                Markdown.table(List.of("release", "commit", "version of the rules of applying"),
+                Markdown.table(List.of("release", "commit", "cluster version"),
                         Checkout.releases().stream().map(release -> List.of(release.name(),
                                 release.shortCommit(), release.rulesVersion()))));
     }

@@ -175,7 +175,8 @@ class MemberScenariosTest {
         assertThat(cluster.status(3).last().index()).isGreaterThan(cluster.status(1).commit());
 
         assertThatThrownBy(() -> cluster.restartOn(1, diskWithoutSnapshots()))
-                .hasMessageContainingAll("put back the state", "Only if none has it, restore");
+                .hasMessageContainingAll("put back the state",
+                        "Only if no member has the data, restore");
     }
 
     private void growAfterASnapshot() throws IOException {

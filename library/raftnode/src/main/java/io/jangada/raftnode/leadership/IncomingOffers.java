@@ -71,7 +71,8 @@ final class IncomingOffers {
         if (nextLeader.isFirstDisagreement()) {
             String event = "members differ in their priorities";
             LOGGER.log(nextLeader.group().level(Level.WARNING, event), event
-                    + ", so this member declines the leadership transfer: give all members the same GroupConfig.leaderPriorities"
+                    + ", so this member declines the leadership transfer: pass the same priorities to"
+                    + " RaftNode.leaderPriorities on all members"
                     + " group=" + nextLeader.group().id() + " member=" + Long.toHexString(member)
                     + " leader="
                     + Long.toHexString(leader));
