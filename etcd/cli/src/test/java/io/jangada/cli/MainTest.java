@@ -130,7 +130,7 @@ class MainTest {
         "get k -x                     | Error: unknown shorthand flag: -x (see: jangada get --help)",
         "defrag k                     | Error: unexpected argument \"k\" (see: jangada defrag --help)",
         "help nothing                 | jangada: unknown command \"nothing\" for \"jangada\" (see: jangada --help)",
-        "snapshot save --data-dir=/- x | Error: there is no member in /-",
+        "snapshot save --data-dir=/- x | Error: there is no member in /-: check that --data-dir names a Jangada data directory",
         "snapshot restore /- --initial-advertise-peer-urls=https://h:1 | Error: there is no file /-",
         "member add x --peer-urls=    | Error: member peer urls not provided"})
     void errorsHaveTheTextOfEtcdctl(String arguments, String told) {
