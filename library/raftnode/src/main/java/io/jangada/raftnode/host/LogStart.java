@@ -34,7 +34,7 @@ import java.lang.System.Logger.Level;
  * respond show that the group already exists. A member that has a log continues with it, whatever the application asks for.
  *
  * <h2>First check: the member's own disk</h2>
- * A start with {@code JOIN} is recorded before it returns, as a term without a log. That record makes D continue to join in step
+ * A start with {@code JOIN} leaves a record on the disk before it returns. That record makes D continue to join in step
  * 4. When the application gives up a group's data, a {@link Tombstone} remains. {@code RaftHost.discard} gives up only this
  * member's copy, so the member must join again. After {@code RaftHost.destroy}, the group number may be used for a new group.
  * Groups that reuse a number are its <em>generations</em>. Each has its own range of terms, so they ignore each other.
@@ -54,16 +54,17 @@ import java.lang.System.Logger.Level;
  * it, sent it the data and promoted it again, as {@link io.jangada.raftnode.recovery} explains.
  *
  * <h2>Second check: the peers</h2>
- * A wiped disk also shows nothing. So a member that has written its list still does not vote until a majority of that list,
- * itself included, has responded ({@code VotingRight}). It does not wait for all initial members. The responses may show that:
+ * A wiped disk also shows nothing. So writing the list only prepares the bootstrap, which takes effect with the first election.
+ * The member does not vote until a majority of its list, itself included, has responded ({@code VotingRight}). It does not wait
+ * for all initial members. The responses may show that:
  * <ul>
  * <li>A peer remembers an earlier start of this member. The disk was lost, and the member needs a repair ({@code LossCheck}).
  * <li>A peer runs the group without this member. The member stops with {@code AlreadyBegunException} ({@code Recovery}).
  * <li>A peer bootstrapped with a different list. The two do not vote for each other, because the majorities of two lists need
  *     not overlap ({@code FirstEntries}).
  * <li>At least half of the initial members run a different generation. The member waits, because the application may be
- *     re-creating the group host by host. It gives up only if they are ahead of it and have committed an entry
- *     ({@code FounderCheck}).
+ *     re-creating the group host by host. If their generation is newer and has committed an entry, the member stops with
+ *     {@code AlreadyBegunException}, or is repaired if it merely missed an election ({@code FounderCheck}).
  * </ul>
  *
  * <h2>After a lost disk</h2>

@@ -27,9 +27,10 @@
  * <li>Otherwise the peer records the new run durably, and its response counts. The member starts to vote once a majority of the
  *     voters, itself included, has responded, and the rest have responded too or had another 300 ms ({@link VotingRight}).
  * </ol>
- * One peer's evidence is enough, even if it arrives later, and a member exchanges votes only with peers that have responded. A
- * run that only a peer with lost data remembers is no evidence ({@link Witnesses}). All groups of a process share one disk, so a
- * loss applies to all of them, and to groups that start there later unless they are known to be new ({@link LossScope}).
+ * One peer's evidence is enough, even if it arrives later, and a member exchanges votes only with peers that have responded. The
+ * exception is a peer that has lost data itself: it may be running on the wrong directory, so the run that it remembers proves
+ * nothing ({@link Witnesses}). All groups of a process share one disk, so a loss applies to all of them. It also applies to groups
+ * that start there later, unless they are known to be new ({@link LossScope}).
  *
  * <h2>The repair</h2>
  * The group treats B's old log and B's new log as two different servers, and replaces one with the other by two ordinary
@@ -39,8 +40,9 @@
  * <li>The leader proposes to demote B to a learner, in an entry that carries the token ({@link Rejoin}). A and C commit that
  *     entry without B, say at index 90. This is why the repair is safe: the group has now moved on with a quorum of intact
  *     members, and no longer depends on anything that B promised before.
- * <li>The demotion is also a <em>binding</em>: from now on, only the log with the ID 90 counts for B. If the old disk or the old
- *     process comes back, it reports a lower ID, and the peers ignore its votes and acknowledgements ({@link Acknowledgements}).
+ * <li>The demotion also <em>binds</em> B to its new log. Its index, 90, becomes the ID of that log, and only a log with this ID
+ *     counts for B. If the old disk or the old process comes back, it reports a lower ID, and the peers that have the demotion
+ *     ignore its votes and acknowledgements ({@link Acknowledgements}).
  * <li>The leader sends B a snapshot or entries, as to any learner. When B applies the demotion with its own token, it stores 90
  *     as the ID of its log, deletes its record of the loss, and reports that ID.
  * <li>Once B has caught up, the leader promotes it, and B votes again. A member that was a learner before stays a learner.
@@ -50,8 +52,9 @@
  * <h2>What cannot be repaired</h2>
  * A repair needs a leader, and a quorum without the member that lost data. A group of three needs both other members, and a
  * group of one or two cannot repair itself. If too many voters have lost data, the group halts and keeps what is left, until an
- * operator recovers it ({@code StuckElection} logs that). A member that may have written a history of its own on the wrong
- * directory is stopped instead of repaired, because its entries could pass for the group's ({@link StrayLogs}).
+ * operator recovers it ({@code StuckElection} logs that). Two members that both start without their volumes may elect a leader
+ * and write entries of their own. Those entries could pass for the real group's, so such a member is stopped instead of repaired
+ * ({@link StrayLogs}).
  *
  * <h2>What is not detected</h2>
  * Detection needs a reachable peer that remembers more than the disk does. The main gaps are:

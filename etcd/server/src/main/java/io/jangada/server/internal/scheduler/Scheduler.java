@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A request of a few bytes can need megabytes for its response, and that memory stays in use until the client reads it.
  * Without a limit, one client can run the member out of memory. With one shared limit, that client can use it all up, and then
  * everybody's requests fail. So the scheduler makes expensive work <em>wait</em>, in a fair order, and lets cheap work pass. It
- * refuses a call only when waiting cannot help.
+ * refuses a call only as a last resort.
  *
  * <p>A {@link Lane} is one resource, with a capacity and a queue. There are lanes for the memory of large requests, the memory of
  * responses, reader threads, and writes in flight. The last three have one lane for cheap work and one for expensive work; a
@@ -52,17 +52,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>Capacity.</b> A lane admits a call of any size while its usage is below its capacity. The last call may overshoot, so
- *       even a call that is larger than the whole lane does not starve.
+ *       even a call that is larger than the whole lane does not starve. The shares below allow the same overshoot.
  *   <li><b>Shares.</b> In the request and response lanes, a call also waits while its client holds half of the capacity, or its
  *       connection an eighth. This applies even on an idle member, because a client that freezes gives nothing back. Reader
  *       threads and writes need no shares, because the member finishes that work without the client's help.
  *   <li><b>Order.</b> Waiting clients are served round-robin, and so are the connections of each client.
  *   <li><b>No deadlock.</b> A call that holds a turn waits only for a later lane: request, response, reader, write. If a running
  *       read needs more memory than it can get, it gives up its thread and its partial result, waits, and starts again.
- *   <li><b>Two reserves</b> admit calls beyond a full lane or share. First, unary calls always have a quarter of each, however
- *       much response streams hold, because a client may not read its watch until a get returns. Requests up to 64 KiB have the
- *       same protection from longer uploads. Second, a connection with at most 4 KiB of unsent small responses may get another
- *       one, until that lane holds three times its capacity. So a client's frozen connections do not block its healthy ones.
+ *   <li><b>A reserve for unary calls.</b> A client may not read its watch until a get returns, so streams must not block gets.
+ *       If a lane or a share is full, a unary call is still admitted while unary calls hold less than a quarter of it. The same
+ *       rule protects requests up to 64 KiB from longer uploads.
+ *   <li><b>A reserve for healthy connections.</b> A client's frozen connections must not block its other ones. So a connection
+ *       with at most 4 KiB of unsent small responses may get another one, until that lane holds three times its capacity.
  *   <li><b>Writes.</b> Nothing can overtake an entry in the log, so a flood must wait before it is proposed. A write holds its
  *       turn until it has a result. At first, the turn covers the estimated work of applying the write. While other writes wait,
  *       the turn shrinks to about the write's size, once 2 ms have passed and the member has applied what was committed by then.
