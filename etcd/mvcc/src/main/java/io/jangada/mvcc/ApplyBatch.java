@@ -112,8 +112,8 @@ public final class ApplyBatch {
         ChangeId id = HistoryImport.id(position, ChangeId.NONE);
         KeyValue changed = HistoryImport.keyValue(id, keyValue);
         if (id.main() < revision || (id.main() == revision && !isLatest(id, changed.key()))) {
-            throw new MalformedHistoryException("the change (" + id
-                    + ") is out of order: the store is already at revision " + revision);
+            throw new MalformedHistoryException(
+                    "the " + id + " is out of order: the store is already at revision " + revision);
         }
         if (keyValue.isEmpty()) {
             BumpRow.add(id, pending);

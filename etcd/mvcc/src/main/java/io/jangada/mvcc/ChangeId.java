@@ -45,6 +45,6 @@ record ChangeId(long main, long sub, EventType type) {
 
     @Override
     public String toString() {
-        return isNone() ? "none" : type + " at " + main + ", " + sub;
+        return isNone() ? "none" : type + " at revision " + main + " (sub-revision " + sub + ")";
     }
 }

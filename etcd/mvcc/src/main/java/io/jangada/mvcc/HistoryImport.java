@@ -110,7 +110,7 @@ public final class HistoryImport implements AutoCloseable {
         ChangeId id = new ChangeId(main, sub, isPut ? EventType.PUT : EventType.DELETE);
         if (!last.isBefore(id)) {
             throw new MalformedHistoryException(
-                    "the changes are out of order: (" + id + ") comes after (" + last + ")");
+                    "the imported revisions are out of order: " + id + " comes after " + last);
         }
         return id;
     }
@@ -122,10 +122,10 @@ public final class HistoryImport implements AutoCloseable {
             found = KeyValue.decode(encoded);
         } catch (CorruptStoreException malformed) {
             throw new MalformedHistoryException(
-                    "cannot decode the key-value pair of the change (" + id + ")", malformed);
+                    "cannot decode the key-value pair of the imported " + id, malformed);
         }
         if (found.key().isEmpty() && !encoded.isEmpty()) {
-            throw new MalformedHistoryException("the change (" + id + ") has no key");
+            throw new MalformedHistoryException("the imported " + id + " has no key");
         }
         boolean fits = !id.isPut() || encoded.isEmpty()
                 || (found.modRevision() == id.main() && found.version() >= 1
@@ -133,7 +133,7 @@ public final class HistoryImport implements AutoCloseable {
                         && found.createRevision() <= found.modRevision());
         if (!fits) {
             throw new MalformedHistoryException(
-                    "the change (" + id + ") has an inconsistent key-value pair: create revision "
+                    "the imported " + id + " has an inconsistent key-value pair: create revision "
                             + found.createRevision() + ", mod revision " + found.modRevision()
                             + ", version " + found.version());
         }

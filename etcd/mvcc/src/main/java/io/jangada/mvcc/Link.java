@@ -23,8 +23,8 @@ record Link(ChangeId id, long changes, ChangeId previous) {
         if (id.isNone() || changes < 1 || previous.isNone() != (changes == 1)
                 || !previous.isBefore(id)) {
             throw new IllegalArgumentException(
-                    "a key's history is inconsistent: change number " + changes + " (" + id
-                            + ") cannot follow the previous change (" + previous + ")");
+                    "corrupt key history: the key's write number " + changes + " (" + id
+                            + ") cannot follow its previous write (" + previous + ")");
         }
     }
 

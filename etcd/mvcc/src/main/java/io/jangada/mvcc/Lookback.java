@@ -61,9 +61,10 @@ final class Lookback implements AutoCloseable {
         while (later.previous().main() > revision) {
             Link earlier = version(later.previous()).link();
             if (earlier.changes() != later.changes() - 1) {
-                throw new CorruptStoreException("a key's history is not consecutive: change number "
-                        + earlier.changes() + " (" + earlier.id()
-                        + ") is followed by change number " + later.changes());
+                throw new CorruptStoreException(
+                        "a key's history has a gap or is out of order: write number "
+                                + earlier.changes() + " (" + earlier.id()
+                                + ") is followed by write number " + later.changes());
             }
             later = earlier;
         }
@@ -131,11 +132,10 @@ final class Lookback implements AutoCloseable {
     private static Version checked(ChangeId id, Optional<ByteString> row) {
         Version found = row.map(Version::decode).orElseThrow(
                 () -> new CorruptStoreException(
-                        "a key refers to a change that is missing from the history: " + id));
+                        "a revision of a key is missing from the database: " + id));
         if (!found.link().id().equals(id)) {
             throw new CorruptStoreException(
-                    "the history holds the change (" + found.link().id() + ") where (" + id
-                            + ") was expected");
+                    "looked up the " + id + " in the database, but found the " + found.link().id());
         }
         return found;
     }

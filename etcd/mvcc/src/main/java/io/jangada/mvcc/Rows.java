@@ -156,7 +156,7 @@ final class Rows {
     static long number(ByteString row) {
         if (row.size() < Long.BYTES) {
             throw new CorruptStoreException(
-                    "a stored 64-bit number has only " + row.size() + " bytes");
+                    "a 64-bit number in the database is truncated to " + row.size() + " bytes");
         }
         long number = 0;
         for (int i = 0; i < Long.BYTES; i++) {

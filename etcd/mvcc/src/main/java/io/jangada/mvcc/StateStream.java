@@ -88,7 +88,7 @@ final class StateStream {
         int version = in.readInt();
         if (magic != MAGIC) {
             throw new IOException(
-                    "the snapshot does not have the key-value store's format: its magic number is "
+                    "the snapshot is corrupt, or is not a snapshot of the key-value store: its magic number is "
                             + Integer.toHexString(magic));
         }
         if (version != VERSION) {

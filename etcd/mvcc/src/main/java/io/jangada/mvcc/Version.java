@@ -226,8 +226,8 @@ record Version(Link link, ByteString content) {
         ChangeId id = change(main, in.readRawVarint64());
         long back = in.readRawVarint64();
         if (back < 0 || back > main) {
-            throw new IllegalArgumentException("the record at revision " + main
-                    + " has an invalid distance to its previous revision: " + back);
+            throw new IllegalArgumentException("corrupt database record at revision " + main
+                    + ": the link to the key's previous revision has the invalid value " + back);
         }
         ChangeId previous = back == 0
                 ? ChangeId.NONE
@@ -262,8 +262,9 @@ record Version(Link link, ByteString content) {
             KeyValue stored = new KeyValue(key, in.readRawVarint64(), link.id().main(),
                     in.readRawVarint64(), ByteString.EMPTY, in.readRawVarint64());
             if (!isOfPut(stored)) {
-                throw new CorruptStoreException("the record of the change (" + link.id()
-                        + ") has an invalid create revision or version");
+                throw new CorruptStoreException(
+                        "the database record of the " + link.id() + " has an invalid"
+                                + " create revision or version");
             }
             return Optional.of(stored);
         } catch (IOException malformed) {
@@ -282,8 +283,8 @@ record Version(Link link, ByteString content) {
         KeyValue stored = KeyValue.decode(content);
         if (stored.key().isEmpty() || !(isPut() ? isOfPut(stored) : isOfDeletion(stored))) {
             throw new CorruptStoreException(
-                    "the record of the change (" + link.id()
-                            + ") holds a key-value pair that does not match it, with mod revision "
+                    "the database record of the " + link.id()
+                            + " contains the wrong key-value pair, whose mod revision is "
                             + stored.modRevision());
         }
         return isPut() ? stored : KeyValue.deleted(stored.key(), link.id().main());

@@ -192,13 +192,16 @@ public abstract class ChainContract {
                 put(store, "a", "v" + i);
                 put(store, "b" + i, "v");
             }
-            assertThat(StoredRows.milestones(store)).containsExactly("PUT at 32, 0",
-                    "PUT at 64, 0", "PUT at 96, 0");
+            assertThat(StoredRows.milestones(store)).containsExactly(
+                    "PUT at revision 32 (sub-revision 0)",
+                    "PUT at revision 64 (sub-revision 0)", "PUT at revision 96 (sub-revision 0)");
             compact(store, 64);
             while (store.compactStep(10)) {
-                assertThat(StoredRows.milestones(store)).contains("PUT at 96, 0");
+                assertThat(StoredRows.milestones(store))
+                        .contains("PUT at revision 96 (sub-revision 0)");
             }
-            assertThat(StoredRows.milestones(store)).containsExactly("PUT at 96, 0");
+            assertThat(StoredRows.milestones(store))
+                    .containsExactly("PUT at revision 96 (sub-revision 0)");
         }
     }
 
@@ -333,12 +336,12 @@ public abstract class ChainContract {
             put(store, "b", "1");
             try (ReadView view = store.view()) {
                 assertThatThrownBy(() -> at(view, 12)).isInstanceOf(CorruptStoreException.class)
-                        .hasMessageContaining("PUT at 12, 0");
+                        .hasMessageContaining("PUT at revision 12 (sub-revision 0)");
                 assertThatThrownBy(() -> at(view, 5)).isInstanceOf(CorruptStoreException.class);
                 assertThat(at(view, 13).count()).isEqualTo(1);
                 // The milestone itself is missing.
                 assertThatThrownBy(() -> at(view, 20)).isInstanceOf(CorruptStoreException.class)
-                        .hasMessageContaining("PUT at 33, 0");
+                        .hasMessageContaining("PUT at revision 33 (sub-revision 0)");
                 assertThat(at(view, 34).count()).isEqualTo(1);
             }
         }

@@ -161,7 +161,7 @@ class DamagedStateTest {
         }
         assertThatThrownBy(() -> third.stopped().get())
                 .hasCauseInstanceOf(RebuildNeededException.class)
-                .hasMessageContaining("cannot read its state");
+                .hasMessageContaining("cannot read its database");
         cluster.stop(2);
 
         cluster.start(2, OFF).ready().get(60, TimeUnit.SECONDS);

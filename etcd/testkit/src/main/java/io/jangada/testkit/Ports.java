@@ -51,7 +51,8 @@ final class Ports {
     }
 
     private static int free() throws IOException {
-        IOException busy = new IOException("no free port from " + FIRST + " to " + (END - 1));
+        IOException busy = new IOException(
+                "cannot start a test member: no free port from " + FIRST + " to " + (END - 1));
         for (int left = ATTEMPTS_MAX; left > 0; left--) {
             int port = ORDER.get(Math.floorMod(NEXT.getAndIncrement(), ORDER.size()));
             try (ServerSocket socket = new ServerSocket()) {

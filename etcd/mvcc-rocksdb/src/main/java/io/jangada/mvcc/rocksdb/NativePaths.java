@@ -33,7 +33,7 @@ final class NativePaths {
         }
         if (highest > ASCII_MAX && !encoding.equals(StandardCharsets.UTF_8)) {
             throw refusal(path, highest, "only ASCII while the locale's encoding is " + encoding
-                    + ": use another path, or a UTF-8 locale");
+                    + ": use a different path, or a UTF-8 locale");
         }
     }
 

@@ -167,7 +167,7 @@ public final class Applier implements StateMachine<ApplyResult> {
     public static void check(Backend meta) {
         try (MvccStore store = MvccStore.open(meta); ReadView view = store.view()) {
             if (version(view) > VERSION) {
-                throw new NewerVersionException("the state", version(view), VERSION);
+                throw new NewerVersionException("the database", version(view), VERSION);
             }
         }
     }
@@ -187,7 +187,7 @@ public final class Applier implements StateMachine<ApplyResult> {
 
     private void recoverFromStore() {
         try (ReadView view = store.view()) {
-            rules = rules("the state", AppliedRecord.version(view), Members.all(view));
+            rules = rules("the database", AppliedRecord.version(view), Members.all(view));
             auth.recover(view);
             observer.alarms(cacheAlarms(Members.alarms(view)));
         }
@@ -203,7 +203,7 @@ public final class Applier implements StateMachine<ApplyResult> {
     }
 
     private void membersChanged(ApplyBatch batch) {
-        rules = rules("the state", rules.version(), Members.all(batch));
+        rules = rules("the database", rules.version(), Members.all(batch));
     }
 
     private List<AlarmMember> cacheAlarms(List<AlarmMember> raised) {

@@ -50,7 +50,7 @@ final class StoreSnapshot implements StateSnapshot {
         view.close();
         if (unreadable != null) {
             throw new IllegalStateException(
-                    "cannot read the database to create a snapshot, so the member stops",
+                    "cannot read the database to create a snapshot, so the member stops: check its disk",
                     unreadable);
         }
     }

@@ -35,6 +35,8 @@ final class EtcdLogReader {
      * etcd writes it every 100 ms or 10,000 requests.
      */
     private static final long ENTRY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+    private static final String ALTERNATIVE = ". If this blocks the migration, migrate with a snapshot instead:"
+            + " see docs/server/moving.md#by-a-snapshot";
     private static final int SECTOR_BYTES = 512;
     private static final long LENGTH_MASK = 0x00ff_ffff_ffff_ffffL;
 
@@ -79,12 +81,12 @@ final class EtcdLogReader {
         if (memberId == 0) {
             throw new SnapshotRefusedException(
                     "etcd's write-ahead log in " + directory
-                            + " is incomplete: it has no member ID");
+                            + " is incomplete: it has no member ID" + ALTERNATIVE);
         }
         if (commit > lastIndex) {
             throw new SnapshotRefusedException("etcd's write-ahead log in " + directory
                     + " is incomplete: it ends with index " + lastIndex + ", but index " + commit
-                    + " is committed");
+                    + " is committed" + ALTERNATIVE);
         }
         return new EtcdLog(clusterId, memberId, term, vote, commit, snapshotIndex, entries);
     }
@@ -107,14 +109,14 @@ final class EtcdLogReader {
                             + ": set --wal-dir to the directory that contains it"
                     : "etcd's write-ahead log in " + directory
                             + " is missing the entries that follow index " + applied
-                            + ", the last one applied to etcd's database");
+                            + ", the last one applied to etcd's database" + ALTERNATIVE);
         }
         List<Path> wanted = all.subList(first, all.size());
         for (int i = 1; i < wanted.size(); i++) {
             if (number(wanted.get(i), 0) != number(wanted.get(i - 1), 0) + 1) {
                 throw new SnapshotRefusedException(
                         "etcd's write-ahead log is incomplete: a file is missing before "
-                                + wanted.get(i));
+                                + wanted.get(i) + ALTERNATIVE);
             }
         }
         return wanted;
@@ -150,7 +152,8 @@ final class EtcdLogReader {
                         return;
                     }
                     throw new SnapshotRefusedException(
-                            "etcd's write-ahead log is corrupt: " + file + " at offset " + at);
+                            "etcd's write-ahead log is corrupt: " + file + " at offset " + at
+                                    + ALTERNATIVE);
                 }
                 at += bytes + padding;
             }
@@ -213,7 +216,7 @@ final class EtcdLogReader {
             case SNAPSHOT -> snapshot(number(content, 1), number(content, 2));
             default -> throw new SnapshotRefusedException(
                     "etcd's write-ahead log has a record of type " + type
-                            + ", which this release of Jangada cannot import");
+                            + ", which this release of Jangada cannot import" + ALTERNATIVE);
         }
     }
 
@@ -248,7 +251,7 @@ final class EtcdLogReader {
         }
         if (index > lastIndex + 1) {
             throw new SnapshotRefusedException("etcd's write-ahead log has a gap: entry " + index
-                    + " follows entry " + lastIndex);
+                    + " follows entry " + lastIndex + ALTERNATIVE);
         }
         truncateTo(index - 1);
         lastIndex = index;
@@ -264,8 +267,7 @@ final class EtcdLogReader {
         if (entryBytes > entryBytesMax) {
             throw new SnapshotRefusedException("etcd's write-ahead log has more than "
                     + entryBytesMax + " bytes of entries that its database lacks, a quarter of the"
-                    + " heap. The import must hold these unapplied entries in memory, and may use only that much:"
-                    + " start this member with a larger heap");
+                    + " heap. The import needs all of these unapplied entries in memory. Start this member with a larger heap");
         }
         entries.add(entry);
     }

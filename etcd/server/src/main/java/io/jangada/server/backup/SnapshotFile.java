@@ -119,7 +119,9 @@ public final class SnapshotFile implements AutoCloseable {
     private void read(long from, ByteBuffer into) throws IOException {
         while (into.hasRemaining()) {
             if (file.read(into, from + into.position()) < 0) {
-                throw new SnapshotRefusedException(path + " was truncated while it was being read");
+                throw new SnapshotRefusedException(
+                        path + " was truncated while it was being read: check that no"
+                                + " other process is writing to the file");
             }
         }
         into.flip();

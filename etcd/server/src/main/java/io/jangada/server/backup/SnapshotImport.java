@@ -52,7 +52,7 @@ final class SnapshotImport implements BoltVisitor {
                     throw new SnapshotRefusedException(
                             "cannot import the snapshot: it has data in bucket " + current
                                     + ", which is not a"
-                                    + " known etcd bucket");
+                                    + " known etcd bucket. Check which program and version wrote the snapshot");
                 }
             }
         }

@@ -15,7 +15,7 @@ final class RemovedFlags {
             off("enable-v2", Flag.Kind.BOOL, "false",
                     "there is no v2 API, so clients must use the v3 API"),
             off("proxy", Flag.Kind.STRING, "off",
-                    "there is no v2 proxy, and without the flag this process runs as a cluster member"),
+                    "there is no v2 proxy. Without the flag, this process runs as a cluster member"),
             off("discovery", Flag.Kind.STRING, "", NO_DISCOVERY),
             off("discovery-proxy", Flag.Kind.STRING, "", NO_DISCOVERY),
             off("debug", Flag.Kind.BOOL, "false", "use --log-level"),

@@ -94,7 +94,7 @@ final class TlsFlags {
                     "--" + names.commonNames + " and --" + names.hostnames + " need --"
                             + names.clientAuth
                             + " or --" + names.authority
-                            + ": otherwise, the other side sends no certificate");
+                            + ": without one of these flags, the member requests no certificate to check");
             return new TlsSide.Files(new PeerTls(Path.of(certificate),
                     Path.of(flags.text(names.key)), trust(authority, requiresCertificate),
                     commonNames, hostnames, options));

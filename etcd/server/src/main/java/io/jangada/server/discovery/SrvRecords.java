@@ -156,7 +156,8 @@ public final class SrvRecords {
                             : fields[3],
                     Integer.parseInt(fields[2]));
         }
-        throw new DiscoveryException("discovery: " + query + " has a malformed record: " + record);
+        throw new DiscoveryException("discovery: " + query + " has a malformed record: " + record
+                + "; correct this SRV record in the DNS");
     }
 
     private static String named(List<String> urls, String name, List<ServerUrl> own)

@@ -61,7 +61,7 @@ public final class HostLookup extends NameResolverProvider {
                 InetSocketAddress.createUnresolved(address.substring(0, colon),
                         Integer.parseInt(address.substring(colon + 1))),
                 Objects.requireNonNull(args.getOffloadExecutor(),
-                        "the gRPC channel has no offload executor for DNS lookups"));
+                        "internal error: the gRPC channel has no offload executor for DNS lookups; please report this bug"));
     }
 
     /** The resolver of one channel. The channel calls it from one thread at a time. */

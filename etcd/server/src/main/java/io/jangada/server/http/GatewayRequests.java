@@ -134,7 +134,8 @@ final class GatewayRequests implements LocalCall.Requests {
         if (count > countMax) {
             throw Status.INVALID_ARGUMENT
                     .withDescription("etcdserver: request is too large: it has " + count
-                            + " JSON values, but this member has memory for only " + countMax)
+                            + " JSON values, but this member has memory for only " + countMax
+                            + "; send a smaller request")
                     .asException();
         }
         Turn turn = text.turn();

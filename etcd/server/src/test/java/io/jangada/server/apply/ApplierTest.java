@@ -105,7 +105,7 @@ class ApplierTest {
         }
         assertThatThrownBy(() -> new Applier(store, List.of(), new Deaf()).recover())
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("the state has version 5");
+                .hasMessageContaining("the database has version 5");
     }
 
     /** If members refused different entries, their data would differ from then on. */

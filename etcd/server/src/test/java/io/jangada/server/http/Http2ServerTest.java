@@ -146,8 +146,8 @@ class Http2ServerTest {
         "identity, 00ffffffff, 8 grpc: received message larger than max",
         "identity, 000000, 13 the client closed the stream in the middle",
         "identity, 00000000020a, 13 the client closed the stream in the middle",
-        "identity, 0100000000, 13 the compression flag 1",
-        "gzip, 0200000000, 13 the compression flag 2",
+        "identity, 0100000000, 13 malformed gRPC request: the compression flag 1",
+        "gzip, 0200000000, 13 malformed gRPC request: the compression flag 2",
         "gzip, 010000000100, 13 the compressed message",
         "identity, 0000000001ff, 13 Invalid protobuf"})
     void badMessageEndsOnlyItsCall(String encoding, String hex, String status) {

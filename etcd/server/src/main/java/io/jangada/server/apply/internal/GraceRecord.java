@@ -35,7 +35,7 @@ public final class GraceRecord {
     private static long decode(ByteString stored) {
         if (stored.size() < Long.BYTES) {
             throw new CorruptStoreException(
-                    "the stored temporary quota, which applies after an upgrade, has "
+                    "the record of the temporary post-upgrade quota is truncated: it has "
                             + stored.size()
                             + " bytes, expected at least " + Long.BYTES);
         }

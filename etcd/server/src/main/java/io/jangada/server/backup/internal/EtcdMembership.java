@@ -127,7 +127,7 @@ final class EtcdMembership {
     private boolean isAccepted(String change, Member result) throws EntryRefusedException {
         return outcomes.isAccepted(result).orElseThrow(() -> new EntryRefusedException(
                 change + " of learner " + Long.toHexString(result.getID())
-                        + ", which only some etcd releases accept after a member update"));
+                        + ", whose outcome depends on the etcd release, because it follows a member update"));
     }
 
     private Optional<Member> update(Member named) {

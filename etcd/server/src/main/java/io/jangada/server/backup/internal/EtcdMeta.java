@@ -59,7 +59,8 @@ final class EtcdMeta implements BoltVisitor {
                             ConfStateJson.class))
                     .map(json -> new Roles(ids(json.voters()), ids(json.learners())));
         } catch (JsonParseException malformed) {
-            throw new UnknownMembersException("its database has a malformed confState", malformed);
+            throw new UnknownMembersException(
+                    "the Raft configuration (confState) in etcd's database is corrupt", malformed);
         }
     }
 

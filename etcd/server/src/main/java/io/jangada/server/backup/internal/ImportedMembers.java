@@ -75,7 +75,7 @@ public final class ImportedMembers {
         }
         if (!describe(members).equals(describe(recorded.members()))) {
             if (!replay.isComplete()) {
-                throw shortLog(describe(members) + ", but its database has "
+                throw shortLog(describe(members) + ", but etcd's database lists "
                         + describe(recorded.members()));
             }
             LOGGER.info("ignored outdated member records in etcd's database members={} records={}",
@@ -92,17 +92,17 @@ public final class ImportedMembers {
             throws UnknownMembersException {
         Roles copy = meta.confState().orElse(replayed);
         if (!copy.equals(replayed)) {
-            String conflict = replayed + ", but its database has " + copy;
+            String conflict = replayed + ", but etcd's database lists " + copy;
             throw replay.isComplete()
                     ? new UnknownMembersException(
-                            "according to its log, the members are " + conflict)
+                            "according to etcd's log, the members are " + conflict)
                     : shortLog(conflict);
         }
     }
 
     private UnknownMembersException shortLog(String conflict) {
         return new UnknownMembersException.ShortLog(
-                "its log ends before the applied index " + recorded.applied().index()
+                "etcd's log ends before the applied index " + recorded.applied().index()
                         + ". According to that log, the members are " + conflict);
     }
 
@@ -126,7 +126,7 @@ public final class ImportedMembers {
         if (!meta.confState().equals(Optional.of(roles))) {
             throw new UnknownMembersException(
                     why + ", and no stored Raft configuration confirms the " + roles
-                            + " that its database lists");
+                            + " that etcd's database lists");
         }
         LOGGER.warn(
                 "imported the member list from etcd's database, because {}: check the peer URLs, which may be"

@@ -85,7 +85,8 @@ record MemberReplay(KnownMembers known, boolean isComplete, boolean isSnapshotCu
             };
         } catch (EntryRefusedException refusal) {
             throw new UnknownMembersException(
-                    "entry " + entry.index() + " of its log has " + refusal.getMessage(), refusal);
+                    "entry " + entry.index() + " of etcd's log contains " + refusal.getMessage(),
+                    refusal);
         }
     }
 }

@@ -29,8 +29,8 @@ public record RebuildReason(long memberId, String what, @Nullable Throwable caus
     /** {@code memberId} started alone with an empty or old directory, while the other members continued, as {@code found} reports. */
     static RebuildReason leftBehind(long memberId, LeftBehindException found) {
         return new RebuildReason(memberId,
-                " was left behind by the other members, since its data"
-                        + " directory was emptied, or is an older copy" + OTHERS,
+                " was started with an empty or outdated data directory, and the cluster has continued without it"
+                        + OTHERS,
                 found);
     }
 
@@ -43,7 +43,7 @@ public record RebuildReason(long memberId, String what, @Nullable Throwable caus
     /** {@code memberId} cannot read its state, for the reason in {@code found}. */
     static RebuildReason unreadable(long memberId, CorruptBackendException found) {
         return new RebuildReason(memberId,
-                " cannot read its state (" + found.getMessage() + ")" + OTHERS, found);
+                " cannot read its database (" + found.getMessage() + ")" + OTHERS, found);
     }
 
     /** The disk of {@code memberId} was full. It has room again, but the database does not recover. */

@@ -46,7 +46,7 @@ final class StoredData {
         Step step = data.quarantine.step();
         if (step == Step.LEFT || step == Step.DIFFERS) {
             return List.of(
-                    "the member has marked its database and its log to be rebuilt from the other members");
+                    "the member's database and log will be rebuilt from the other members at its next start");
         }
         data.checkLog(data.checkState());
         return List.copyOf(data.losses);
@@ -55,7 +55,7 @@ final class StoredData {
     /** Returns the members that the state lists. */
     private Map<Long, List<String>> checkState() throws StartException {
         if (quarantine.step() == Step.DAMAGED) {
-            losses.add("the state cannot be read");
+            losses.add("the state cannot be read: the member's database is corrupt");
             return Map.of();
         }
         try (MvccStore store = StoredMember.state(config)) {
@@ -64,7 +64,8 @@ final class StoredData {
         } catch (CorruptBackendException damaged) {
             StateRepair.requireOthers(StateRepair.peerUrls(identity, quarantine, Map.of()),
                     damaged);
-            losses.add("the state cannot be read: " + damaged.getMessage());
+            losses.add("the state cannot be read: the member's database is corrupt ("
+                    + damaged.getMessage() + ")");
             return Map.of();
         }
     }

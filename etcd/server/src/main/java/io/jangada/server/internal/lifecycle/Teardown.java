@@ -68,7 +68,8 @@ final class Teardown {
     private void add(Deque<Part> parts, Part part) {
         parts.push(part);
         if (closed) {
-            throw new IllegalStateException("the member failed while it was starting");
+            throw new IllegalStateException(
+                    "the member failed while it was starting: see its log for the cause");
         }
     }
 

@@ -201,8 +201,9 @@ public final class JsonPrinter {
                 yield known == null ? Integer.toString((int) value) : "\"" + known.getName() + "\"";
             }
             default -> throw new IllegalArgumentException(
-                    "cannot convert field " + field.getFullName() + " to JSON: unsupported type "
-                            + field.getType());
+                    "internal error: cannot convert field " + field.getFullName()
+                            + " to JSON: unsupported type "
+                            + field.getType() + "; please report this bug");
         };
     }
 
@@ -215,8 +216,8 @@ public final class JsonPrinter {
             case WireFormat.WIRETYPE_LENGTH_DELIMITED -> take(in, (int) varint(in)).remaining();
             default ->
                 throw new IllegalArgumentException(
-                        "cannot convert the response to JSON: unsupported"
-                                + " protobuf wire type " + wireType);
+                        "internal error: cannot convert the response to JSON: unsupported"
+                                + " protobuf wire type " + wireType + "; please report this bug");
         };
     }
 

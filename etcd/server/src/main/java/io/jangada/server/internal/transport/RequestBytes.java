@@ -109,7 +109,7 @@ final class RequestBytes {
         int flag = bytes.readUnsignedByte();
         if (flag > (mayBeGzip ? 1 : 0)) {
             throw Status.INTERNAL.withDescription(
-                    "the compression flag " + flag
+                    "malformed gRPC request: the compression flag " + flag
                             + " of a message is not valid for the call's grpc-encoding")
                     .asException();
         }

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImportedMembersTest {
     private static final List<Long> NONE = List.of();
     private static final String PROMOTE = "{\"isPromote\":true}";
-    private static final String RESTART = "stop it with SIGTERM";
+    private static final String RESTART = "stop etcd with SIGTERM";
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
@@ -177,7 +177,7 @@ class ImportedMembersTest {
     @Test
     void logThatContradictsTheConfStateIsRefused() throws Exception {
         assertRefused(promoted(3).confState(List.of(1L), List.of(2L)),
-                "according to its log, the members are voters [1, 2] and learners [], but its database has voters"
+                "according to etcd's log, the members are voters [1, 2] and learners [], but etcd's database lists voters"
                         + " [1] and learners [2]");
     }
 
@@ -188,14 +188,14 @@ class ImportedMembersTest {
 
     @Test
     void shortLogThatContradictsTheRecordsIsRefused() throws Exception {
-        assertRefused(founded(2, json(1, 9, "")), "its log ends before the applied index 2",
+        assertRefused(founded(2, json(1, 9, "")), "etcd's log ends before the applied index 2",
                 RESTART);
     }
 
     @Test
     void shortLogThatContradictsTheConfStateIsRefused() throws Exception {
         assertRefused(founded(2, voter(1), learner(2)).confState(List.of(1L), List.of(2L)),
-                "its log ends before the applied index 2", RESTART);
+                "etcd's log ends before the applied index 2", RESTART);
     }
 
     @ParameterizedTest

@@ -171,7 +171,7 @@ class JoiningTest {
             try (EtcdServer alone = EtcdServer.start(config)) {
                 assertThatThrownBy(() -> alone.stopped().get())
                         .hasCauseInstanceOf(RebuildNeededException.class)
-                        .hasMessageContaining("was left behind");
+                        .hasMessageContaining("the cluster has continued without it");
             }
             try (OneMember one = OneMember.start(config)) {
                 assertThat(KVGrpc.newBlockingStub(one.channel())

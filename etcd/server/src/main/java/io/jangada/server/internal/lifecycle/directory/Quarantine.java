@@ -87,7 +87,7 @@ public final class Quarantine implements RebuildSteps {
             case DAMAGED, LEFT, DIFFERS -> false;
         };
         if (!isReliable) {
-            throw new IOException("the state in " + directory.resolveSibling("")
+            throw new IOException("the database in " + directory.resolveSibling("")
                     + " is not reliable: the member was about to rebuild it from the other members. Use a"
                     + " different member's data, or a backup");
         }

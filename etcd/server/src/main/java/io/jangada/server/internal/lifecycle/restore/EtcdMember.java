@@ -43,9 +43,9 @@ import java.util.TreeMap;
  * thread.
  */
 final class EtcdMember implements AutoCloseable {
-    private static final String START_ETCD = ": start etcd on the directory once more so that it updates its"
-            + " database, stop it with SIGTERM, and try again."
-            + " etcd may need its quorum for that: see \"The imported members\" in docs/server/moving.md";
+    private static final String START_ETCD = ". Start etcd on this directory once more, so that it updates its"
+            + " database. Then stop etcd with SIGTERM, and retry the import. etcd may need a quorum to update its"
+            + " database: see \"The imported members\" in docs/server/moving.md";
     /** The version of an imported state: the first whose program can read its origin. It must be the same in all later releases. */
     private static final int IMPORTED_VERSION = 4;
 

@@ -124,9 +124,9 @@ public final class QuotaGrace {
                     @Override
                     public void done(MessageLite response, long revision) {
                         LOGGER.info(
-                                "the quota counts uncompressed bytes from now on; to ease the upgrade, the"
-                                        + " database may temporarily grow to the larger of its quota and the size"
-                                        + " shown grace-bytes={}",
+                                "the quota counts uncompressed bytes from now on. So that the upgrade does not"
+                                        + " block writes, the database may temporarily grow to grace-bytes, even"
+                                        + " if that exceeds the quota grace-bytes={}",
                                 next.getAsLong());
                         start();
                     }

@@ -182,7 +182,8 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
 
     private static JsonElement field(JsonObject json, String name) {
         if (!json.has(name)) {
-            throw new JsonParseException("the health report is missing the field " + name);
+            throw new JsonParseException(
+                    "the member sent a malformed health report without the field " + name);
         }
         return json.get(name);
     }

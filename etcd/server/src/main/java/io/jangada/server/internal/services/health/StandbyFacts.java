@@ -34,7 +34,7 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
     List<Finding> judge(String name) {
         if (hasEtcdGuard) {
             return List.of(Finding.warning(Check.STANDBY,
-                    "the users of this cluster have read-only roles, because its data came from an etcd that"
+                    "the users of this cluster have read-only roles. The cluster's data came from an etcd that"
                             + " jangada migrate kept as a read-only copy of another cluster",
                     "If that other cluster is lost, restore the users' original roles with: jangada migrate switch"
                             + " --without-source"
@@ -51,7 +51,7 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
                 : List.of(Finding.warning(Check.STANDBY,
                         name + " belongs to a standby cluster, and was last known to be up to date with the source cluster "
                                 + Spans.text(lag.get()) + " ago",
-                        START + " If the output shows no lag, check that the machine that runs the command and"
-                                + " this member have synchronized clocks."));
+                        START + " If the output shows no lag, check that this member's clock matches the clock of"
+                                + " the machine that runs the command."));
     }
 }

@@ -69,7 +69,7 @@ record Founders(Map<Long, Long> numbers) {
             numbers.put(from.getLong(), from.getLong());
         }
         if (numbers.size() > COUNT_MAX) {
-            throw new IllegalArgumentException("the record of how the cluster was created lists "
+            throw new IllegalArgumentException("invalid cluster identity: it lists "
                     + numbers.size() + " initial members, must be at most " + COUNT_MAX);
         }
         return new Founders(numbers);

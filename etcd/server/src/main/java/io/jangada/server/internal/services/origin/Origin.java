@@ -243,7 +243,7 @@ public final class Origin {
                     new RevisionBump(from.getLong(), from.get() != 0));
             case ETCD_FORMAT -> new Etcd(from.getLong(), from.getLong());
             default -> throw new IllegalArgumentException(
-                    "the record of how the cluster was created has an unknown format");
+                    "cannot decode how the cluster was created: the record is corrupt, or a later release wrote it");
         };
         Force force = new Force(from.getLong(), from.getLong());
         return new Origin(source, Founders.read(from), force);

@@ -142,7 +142,7 @@ public sealed interface ServerQuestion {
             return Member.parseFrom(in.rest().asByteBuffer());
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedFieldException(
-                    "the member record in a peer's request is not valid protobuf", e);
+                    "a peer sent a malformed member record, which is not valid protobuf", e);
         }
     }
 }

@@ -18,7 +18,8 @@ public final class StartErrors {
     public static String removedLine(long member) {
         return "member " + Long.toHexString(member) + " has been permanently removed from the"
                 + " cluster: its data directory can be deleted, unless a peer was started with"
-                + " --force-new-cluster, because the new cluster may be missing this member's writes";
+                + " --force-new-cluster. In that case, keep the directory, because the new cluster may be missing"
+                + " this member's writes";
     }
 
     /** The exception for {@code failure}: one line with its message and those of its causes. */
