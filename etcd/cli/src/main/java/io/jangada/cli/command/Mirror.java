@@ -116,8 +116,9 @@ final class Mirror {
                     DeleteRangeRequest.newBuilder().setKey(there(event.getKv().getKey())))
                     .build();
             case UNRECOGNIZED ->
-                throw new IllegalStateException("the source cluster sent a watch event that is"
-                        + " neither a put nor a delete");
+                throw new IllegalStateException(
+                        "cannot continue mirroring: the source cluster sent an unsupported"
+                                + " watch event, which is neither a put nor a delete");
         };
     }
 

@@ -21,9 +21,9 @@ public record Dispute(Seen behind, Seen ahead, boolean isProven) {
                         "split brain: two leaders under one cluster ID: " + views,
                         OriginFacts.WAY_OUT)
                 : Finding.warning("quorum", "members disagree on the leader: " + views,
-                        "The first member may only have missed an election: doctor could not confirm that it has a"
-                                + " quorum. Run jangada doctor"
-                                + " again, with the endpoints of all voters.");
+                        "The member at " + behind.endpoint()
+                                + " may just have missed an election; doctor could not confirm a split brain. Run"
+                                + " jangada doctor again, with the endpoints of all voters.");
     }
 
     private static String view(Seen member) {

@@ -119,7 +119,7 @@ public final class GoJson {
             default -> {
                 if (value != NULL) {
                     throw new IllegalArgumentException(
-                            "cannot convert this value to JSON: " + value);
+                            "internal error: cannot convert this value to JSON: " + value);
                 }
                 text.append("null");
             }

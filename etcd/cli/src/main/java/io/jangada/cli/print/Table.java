@@ -27,7 +27,8 @@ public record Table(List<String> headings, List<List<String>> rows) {
         for (List<String> row : rows) {
             if (row.size() != headings.size()) {
                 throw new IllegalArgumentException(
-                        "a row has " + row.size() + " cells, but the table has " + headings.size()
+                        "internal error: a row has " + row.size() + " cells, but the table has "
+                                + headings.size()
                                 + " columns");
             }
         }

@@ -28,7 +28,7 @@ class PrintedTableTest {
     void everyRowHasACellForEachHeading() {
         assertThatThrownBy(() -> new Table(List.of("a", "b"), List.of(List.of("1"))))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("a row has 1 cells, but the table has 2 columns");
+                .hasMessage("internal error: a row has 1 cells, but the table has 2 columns");
     }
 
     @Test

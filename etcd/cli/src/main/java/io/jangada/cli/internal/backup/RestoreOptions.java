@@ -92,8 +92,9 @@ public final class RestoreOptions {
         try (FileChannel snapshot = FileChannel.open(file)) {
             if (new SnapshotContent(snapshot, snapshot.size()).isClosedByAMove()) {
                 StandardError.say(
-                        "Warning: jangada migrate had blocked writes on this cluster when the snapshot was taken,"
-                                + " because a different cluster was accepting the writes instead. If that other"
+                        "Warning: the restored cluster will refuse writes. When the snapshot was taken, jangada"
+                                + " migrate had blocked writes, because a different cluster was accepting them"
+                                + " instead. If that other"
                                 + " cluster is permanently"
                                 + " lost, start the restored members, and enable writes with:"
                                 + " jangada migrate switch --without-source --endpoints LOST --dest-endpoints RESTORED");

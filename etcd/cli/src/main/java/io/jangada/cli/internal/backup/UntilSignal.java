@@ -48,7 +48,7 @@ final class UntilSignal {
         long chain = backup.status().lastSegment().getChain();
         return backup.status().restorable().getChain() == chain
                 ? Optional.empty()
-                : Optional.of("stopped before a snapshot of chain " + chain
+                : Optional.of("stopped before a snapshot of backup chain " + chain
                         + " was confirmed as stored, so the"
                         + " latest revisions may not be restorable");
     }

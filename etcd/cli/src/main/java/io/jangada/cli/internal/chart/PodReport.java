@@ -72,7 +72,7 @@ sealed interface PodReport {
             return new Silent("the pod's response has an unknown format");
         }
         if (!body.text("name").equals(name)) {
-            return new Silent("a different pod responds at its address");
+            return new Silent("a different pod responds at this pod's address");
         }
         return isMember
                 ? new Member(new Gson().fromJson(body.json(), MemberView.class))

@@ -61,11 +61,12 @@ final class Rollout {
             }
             case Step.DeletePod(var pod) -> {
                 objects.delete(pod);
-                yield "restarting pod " + pod.ordinal() + ", which the quorum does not need";
+                yield "restarting pod " + pod.ordinal()
+                        + "; the quorum does not depend on this pod";
             }
             case Step.AddMember(int ordinal) -> {
                 members.add(ordinal);
-                yield "added the member of pod " + ordinal;
+                yield "added a cluster member for pod " + ordinal;
             }
             case Step.RetireClaim(var claim) -> {
                 objects.retire(claim);
@@ -73,7 +74,7 @@ final class Rollout {
             }
             case Step.RemoveMember(int ordinal, long memberId) -> {
                 members.remove(memberId);
-                yield "removed the member of pod " + ordinal;
+                yield "removed the cluster member that ran in pod " + ordinal;
             }
             case Step.DeleteClaim(var claim) -> {
                 objects.delete(claim);

@@ -141,8 +141,9 @@ final class GroupOutputs {
         found.missing()
                 .forEach(member -> output.row(group, hex(member), found.index(), null, "missing"));
         if (!found.differing().isEmpty()) {
-            output.fail("the states of these members differ: "
-                    + String.join(",", hex(found.differing())));
+            output.fail("the state machines of these members have diverged: "
+                    + String.join(",", hex(found.differing()))
+                    + "; see docs/library/state-machine-faults.md");
         }
         if (!found.missing().isEmpty()) {
             output.fail(

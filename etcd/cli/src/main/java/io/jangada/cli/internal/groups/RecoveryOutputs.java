@@ -30,15 +30,16 @@ final class RecoveryOutputs {
                         + plan.id());
         if (!plan.abandonedGenerations().isEmpty()) {
             output.warn(
-                    "the group was recovered before, and each recovery starts a new history (a generation): this"
-                            + " plan loses all writes that were made in the recovered generations "
+                    "this group has been recovered before. This plan loses all writes that were made after the"
+                            + " earlier recoveries with these generation numbers: "
                             + plan.abandonedGenerations());
         }
         plan.missing().stream().filter(survey.hosts()::containsKey)
                 .forEach(id -> output.warn("the host of the missing member "
                         + Long.toHexString(id)
-                        + " is up: if it has the group's data, start or reconnect the group there first. If the"
-                        + " host reports that it has lost data, check that it started on the right volume"));
+                        + " is up, so you may not need a recovery. If that host has the group's data, start or"
+                        + " reconnect the group there first. If that host reports lost data, check that it started"
+                        + " on the right volume"));
         return GroupOutputs.withWarnings(output, survey);
     }
 

@@ -66,7 +66,7 @@ class LongMoveIT extends TwoClusters {
         assertThat(etcd.side().alarms()).isEmpty();
         grant(jangada, 7, 3_600);
 
-        assertThat(follow(jangada).stop()).contains("its leases do not expire");
+        assertThat(follow(jangada).stop()).contains("the target's leases do not expire");
 
         assertRefuses(etcd, "corrupt cluster");
         jangada.put("meanwhile", "");

@@ -150,9 +150,9 @@ public final class Backup {
         hasListed = true;
         ChainEnd end = ChainEnd.find(chains, source, job);
         if (isNewcomer && mayWriterCloseGap(end)) {
-            job.say("waiting for the other \"backup run\" process that writes backup chain "
+            job.say("waiting: another \"backup run\" process is writing backup chain "
                     + end.last().header().getChain()
-                    + ", because it may still store revisions that the cluster has already compacted");
+                    + ". That process may still store revisions that the cluster has already compacted");
             awaitStop(Calls.deadline(
                     new Takeover(end.last().header(), job.nowMillis(), job.settings()).patience()));
             return lastSegment();

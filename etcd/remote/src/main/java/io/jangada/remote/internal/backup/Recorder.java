@@ -73,9 +73,9 @@ final class Recorder implements AutoCloseable {
                 job.history().stoodBy();
             }
             job.status().stored(last().header());
-            job.say("standing by, because the \"backup run\" process that last wrote backup chain "
+            job.say("standing by: another \"backup run\" process may still be writing backup chain "
                     + last().header().getChain()
-                    + " may still be running; this command takes over if that process stops writing");
+                    + ". This process takes over if the other one stops writing");
         }
     }
 

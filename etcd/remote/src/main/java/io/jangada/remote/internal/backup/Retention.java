@@ -108,7 +108,8 @@ final class Retention {
                 isIntact = true;
             } catch (DamagedFileException damaged) {
                 job.status().failed();
-                job.say("keeping older files, because " + damaged.getMessage());
+                job.say("keeping older backup files, because a newer snapshot is unusable: "
+                        + damaged.getMessage());
                 isIntact = false;
             }
             checked.put(file, isIntact);
@@ -135,7 +136,8 @@ final class Retention {
         expiry.periodsMillis(keepMillis).forEach((chain, millis) -> {
             if (keepMillis > 0 && millis > keepMillis) {
                 job.say("keeping chain " + chain + " for " + Coverage.periodText(millis)
-                        + ", its own retention period, because it may be the backup of a different cluster");
+                        + " (the retention period stored in that chain), because the chain may be the backup of a"
+                        + " different cluster");
             }
         });
     }
@@ -150,8 +152,9 @@ final class Retention {
     void freeSpace(BackupHeader last) throws IOException {
         plan(last);
         if (expired.isEmpty()) {
-            job.say("cannot free space, because no file has expired. If DEST is full, add space. Or wait three"
-                    + " minutes, and restart this command with a shorter --keep. Files expire only if --keep plus"
+            job.say("cannot free space in DEST, because no backup file has expired. If DEST is full, add space, or"
+                    + " keep less history: wait three minutes, and restart this command with a shorter --keep."
+                    + " Files expire only if --keep plus"
                     + " --snapshot-interval is less than the time span that \"backup list\" shows. --keep does not"
                     + " apply to backup chains that may be from a different cluster; copy those elsewhere, and then remove them");
         }

@@ -48,7 +48,7 @@ public final class Packing {
     static ByteString pack(MessageLite message) throws IOException {
         if (message.getSerializedSize() > FILE_BYTES_MAX - BUFFER_BYTES) {
             throw CommandFailure
-                    .error("cannot write the next backup file: it would have "
+                    .error("cannot write a backup file, because it is too large: it would have "
                             + message.getSerializedSize()
                             + " bytes, but the limit is " + (FILE_BYTES_MAX - BUFFER_BYTES));
         }

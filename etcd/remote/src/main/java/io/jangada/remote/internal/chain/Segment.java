@@ -44,7 +44,8 @@ public record Segment(BackupSegment content, ByteString sha256, ByteString packe
     public void requireAfter(ByteString previous) throws DamagedFileException {
         if (!header().getPrevious().equals(previous)) {
             throw new DamagedFileException(FileName.of(header(), FileName.Kind.SEGMENT),
-                    "does not continue the previous backup file: the checksum that it records for that file does not match");
+                    "records a checksum for the previous backup file that does not match, so one of the two files"
+                            + " is corrupt or was replaced");
         }
     }
 }

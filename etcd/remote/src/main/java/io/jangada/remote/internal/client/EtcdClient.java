@@ -328,7 +328,8 @@ public final class EtcdClient implements AutoCloseable {
         ManagedChannel channel = channels.get(endpoint);
         if (channel == null) {
             throw new IllegalArgumentException(
-                    "this client was not configured with the endpoint: " + endpoint);
+                    "internal error: this client was not configured with the endpoint: "
+                            + endpoint);
         }
         return channel;
     }

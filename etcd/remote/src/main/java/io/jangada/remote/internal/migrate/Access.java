@@ -29,8 +29,8 @@ record Access(Move move) {
                 .getRecord();
         if (record.getSource() != (move.target().isJangada() ? move.source().clusterId() : 0)) {
             throw Calls.notYet(
-                    "another \"migrate switch\" process has just switched the clusters, so the"
-                            + " migration state must be checked again");
+                    "another \"migrate switch\" process has just switched the clusters, so this command must check"
+                            + " both clusters again");
         }
         unfence(move.source(), fences);
         return record.getAttempt();
@@ -117,7 +117,7 @@ record Access(Move move) {
             unfence(etcd, List.of(fence));
         } else {
             move.progress().say(
-                    "blocked writes on the target with a CORRUPT alarm, so that its leases do not expire before"
+                    "blocked writes on the target with a CORRUPT alarm, so that the target's leases do not expire before"
                             + " this command runs again");
         }
     }

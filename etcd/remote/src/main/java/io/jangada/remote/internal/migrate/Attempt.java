@@ -226,7 +226,7 @@ final class Attempt {
         long usedBytes = move.target().isJangada() ? status.getDbSizeInUse() : status.getDbSize();
         long quotaBytes = status.getDbSizeQuota();
         String space = quotaBytes > 0 && quotaBytes - usedBytes < FREE_BYTES_MIN
-                ? "; it uses " + GoText.size(usedBytes) + " of its quota of "
+                ? "; the target uses " + GoText.size(usedBytes) + " of its quota of "
                         + GoText.size(quotaBytes)
                         + ", so it may need a larger --quota-backend-bytes"
                 : "";

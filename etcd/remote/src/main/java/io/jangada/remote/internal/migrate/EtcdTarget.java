@@ -95,8 +95,8 @@ final class EtcdTarget implements Target {
         if (revision != skippedCompaction && mayPutADeletedKey(revision)) {
             skippedCompaction = revision;
             move.progress().say("skipping the compaction at revision " + revision
-                    + " on the target, because this revision may delete and recreate a key, and an etcd bug would"
-                    + " then lose that key; the target waits for the next compaction");
+                    + " on the target. This revision may delete and recreate a key, and an etcd bug would lose"
+                    + " that key in the compaction. The target waits for the next compaction instead");
         }
         return revision != skippedCompaction;
     }

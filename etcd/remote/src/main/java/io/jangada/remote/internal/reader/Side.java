@@ -238,7 +238,8 @@ public final class Side {
     }
 
     private Login member() {
-        return Objects.requireNonNull(member, "not connected to a member: call connect() first");
+        return Objects.requireNonNull(member,
+                "internal error: not connected to a member: call connect() first");
     }
 
     public String name() {

@@ -139,7 +139,7 @@ public final class Catalog {
         ChainChoice choice = ChainChoice.among(chains);
         if (choice.candidates(new Moment.Latest()).size() > 1) {
             files.progress().say(
-                    "warning: a restore of the latest state needs --chain to choose between the backup's histories: "
+                    "warning: the backup may hold more than one history, so you must pass --chain to restore the latest state: "
                             + String.join("; ", choice.doubts()));
         }
     }

@@ -112,7 +112,7 @@ final class Replay {
                     + " is ambiguous: the backup was not receiving changes from "
                     + moments.text(next.getEarliestMillis()) + " to "
                     + moments.text(next.getTimeMillis())
-                    + ", so it does not know when the revisions in that interval were written. Choose a different"
+                    + ", so the times of the revisions in that interval are unknown. Choose a different"
                     + " time or a revision number: --at "
                     + revision
                     + " is the last revision known to be from before the requested time");

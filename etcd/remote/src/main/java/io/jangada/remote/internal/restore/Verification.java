@@ -92,7 +92,8 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
         List<String> problems = kept.files().isEmpty() ? all : kept.problems();
         all.stream().filter(one -> !problems.contains(one)).forEach(
                 one -> files.progress()
-                        .say("warning: in files that are older than the retained history, " + one));
+                        .say("warning: found a problem in backup files that are older than the retained history: "
+                                + one));
         return problems;
     }
 

@@ -89,7 +89,8 @@ final class KeyMarks implements AutoCloseable {
             while (slot.hasRemaining()) {
                 if (file.read(slot, position + slot.position()) < 0) {
                     throw new EOFException(
-                            "the temporary file is truncated before byte " + position);
+                            "a temporary file of this command is truncated before byte " + position
+                                    + "; check the disk of --temp-dir");
                 }
             }
             byte marks = slot.get(HASH_BYTES);

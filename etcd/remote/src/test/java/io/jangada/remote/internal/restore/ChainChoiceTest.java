@@ -121,7 +121,7 @@ class ChainChoiceTest {
                 .contains(
                         "backup chain 1 cannot be restored to its latest state, because a required file is missing or unusable",
                         "backup chain 2 cannot be restored to its latest state, because a required file is missing or unusable");
-        assertThat(backup.lines).anyMatch(line -> line.contains("needs --chain"));
+        assertThat(backup.lines).anyMatch(line -> line.contains("must pass --chain"));
     }
 
     @Test

@@ -56,7 +56,8 @@ public final class S3Destination implements Destination {
         } catch (SdkClientException | UncheckedIOException | IllegalArgumentException
                 | IllegalStateException invalid) {
             throw CommandFailure.badArguments(
-                    "an AWS variable or profile file is invalid: " + S3Errors.reason(invalid));
+                    "an AWS environment variable or profile file is invalid: "
+                            + S3Errors.reason(invalid));
         }
         listing = new S3Listing(client, address);
         deletion = new S3Deletion(client, address);
