@@ -344,7 +344,8 @@ public final class AdminClient {
             return result.apply(new FieldReader(((Outcome.Done) done).value()));
         } catch (RuntimeException malformed) {
             throw new AdminException(Failure.RESULT_LOST,
-                    "a host's response is malformed: " + malformed.getMessage());
+                    "a host's response is malformed: " + malformed.getMessage()
+                            + "; check whether the call took effect");
         }
     }
 }

@@ -69,7 +69,8 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
             Attempt attempt = unsent.removeFirst();
             if (attempt.bodyBytes() > welcome.messageBytesMax()) {
                 attempt.fail(Failure.INVALID, "the request has " + attempt.bodyBytes()
-                        + " bytes, but the host's messageBytesMax is " + welcome.messageBytesMax());
+                        + " bytes, but the host's messageBytesMax is " + welcome.messageBytesMax()
+                        + "; send a smaller request, or raise that limit");
             } else if (attempt.needsLatestVersion() && welcome.version() < ClientMessage.VERSION) {
                 attempt.fail(Failure.REFUSED,
                         "the host runs an older release of Jangada, which supports neither administration nor"

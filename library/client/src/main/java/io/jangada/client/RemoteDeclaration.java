@@ -49,8 +49,8 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
         }
         if (plan.waiting().isEmpty()) {
             throw refusal(
-                    "none of the running initial members is blocked by a data loss, so the declaration would"
-                            + " change nothing");
+                    "none of the running initial members is blocked by a data loss, so declaring that the group"
+                            + " has never run would change nothing");
         }
         return new PlannedDeclaration(plan, asked);
     }

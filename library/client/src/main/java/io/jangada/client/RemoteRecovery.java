@@ -47,8 +47,8 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
         if (outcome instanceof Outcome.Failed(Failure failure, String why)) {
             throw failure.leavesDoubt()
                     ? new AdminException(Failure.UNREACHABLE, why
-                            + "; retry with a timeout that covers three election timeouts, the group's proposal"
-                            + " timeout, and up to 3 s more")
+                            + "; retry with a timeout that covers three election timeouts plus the group's"
+                            + " proposal timeout plus 3 s")
                     : new AdminException(failure, why);
         }
         return AdminClient.decode(outcome,

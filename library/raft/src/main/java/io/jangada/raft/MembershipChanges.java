@@ -111,7 +111,7 @@ final class MembershipChanges {
                     raft.config().maxInflightBytes()).change(change);
         } catch (ConfChangeException impossible) {
             throw new IllegalArgumentException(
-                    impossible.getMessage() + ": cannot apply the change " + change
+                    impossible.getMessage() + ": cannot apply the membership change " + change
                             + " to the configuration " + from.config(),
                     impossible);
         }

@@ -26,7 +26,7 @@ final class Outbox {
     /** Queues a message that may leave at once. */
     void send(Message message) {
         Invariant.check(message.to() != self,
-                "a member sent a message to itself without waiting for storage (member, term)",
+                "member %s sent a message to itself in term %s without waiting for storage",
                 self,
                 message.term());
         immediate.add(message);

@@ -79,7 +79,7 @@ final class Raft {
         HardState saved = initial.hardState();
         if (!saved.isEmpty()) {
             Invariant.check(log.committed() <= saved.commit() && saved.commit() <= log.lastIndex(),
-                    "the saved commit index is outside the log (commit index, last index)",
+                    "the saved commit index %s is outside the log, which ends at index %s",
                     saved.commit(), log.lastIndex());
             log.commitTo(saved.commit());
             term = saved.term();
@@ -218,7 +218,8 @@ final class Raft {
     /** The term, vote, timer and progress do not change, because a pre-vote promises nothing. */
     void becomePreCandidate() {
         Invariant.check(roleName() != RoleName.LEADER,
-                "a leader tried to start an election (member, term)", id(), term);
+                "member %s tried to start an election while it was the leader of term %s", id(),
+                term);
         tracker.resetVotes();
         setLeader(0);
         role = new Candidate(this, VoteKind.PRE_VOTE);
@@ -227,7 +228,8 @@ final class Raft {
 
     void becomeCandidate() {
         Invariant.check(roleName() != RoleName.LEADER,
-                "a leader tried to start an election (member, term)", id(), term);
+                "member %s tried to start an election while it was the leader of term %s", id(),
+                term);
         reset(term + 1);
         vote = id();
         role = new Candidate(this, VoteKind.VOTE);
@@ -240,7 +242,7 @@ final class Raft {
      */
     void becomeLeader() {
         Invariant.check(roleName() == RoleName.CANDIDATE,
-                "a member tried to become leader without being a candidate (member, term)", id(),
+                "member %s tried to become the leader of term %s without being a candidate", id(),
                 term);
         reset(term);
         var leading = new Leader(this);
@@ -253,7 +255,8 @@ final class Raft {
         }
         boolean appended = leading.proposals().append(List.of(
                 Entry.proposed(EntryType.NORMAL, Bytes.EMPTY)));
-        Invariant.check(appended, "a new leader could not append its first entry (member, term)",
+        Invariant.check(appended,
+                "member %s could not append its first entry as the leader of term %s",
                 id(), term);
         tracer().becameLeader(term);
         replicator.broadcastAppend(Replicator.Empty.SEND);

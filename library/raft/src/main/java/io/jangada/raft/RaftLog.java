@@ -79,7 +79,8 @@ final class RaftLog {
         long last = lastIndex();
         long term = term(last);
         Invariant.check(term != UNKNOWN_TERM,
-                "the term of the last log entry is unknown (last index, commit index)", last,
+                "the term of the last log entry, at index %s, is unknown (the commit index is %s)",
+                last,
                 committed);
         return new EntryId(term, last);
     }
@@ -127,7 +128,8 @@ final class RaftLog {
         }
         long before = entries.getFirst().index() - 1;
         Invariant.check(before >= committed,
-                "an append would replace a committed entry (previous index, commit index)", before,
+                "an append after index %s would replace entries that are committed up to index %s",
+                before,
                 committed);
         unstable.truncateAndAppend(entries);
         tracer.appended(entries.getLast().id());
@@ -187,7 +189,7 @@ final class RaftLog {
         if (committed < index) {
             long last = lastIndex();
             Invariant.check(index <= last,
-                    "the commit index is beyond the last entry (commit index, last index)", index,
+                    "the commit index %s is beyond the last entry, at index %s", index,
                     last);
             committed = index;
             tracer.committed(index);
@@ -213,7 +215,7 @@ final class RaftLog {
      */
     void appliedTo(long index, long bytes) {
         Invariant.check(applied <= index && index <= committed,
-                "the applied index would decrease or pass the commit index (applied index, commit index)",
+                "cannot set the applied index to %s: it must not decrease or pass the commit index %s",
                 index,
                 committed);
         applied = index;
@@ -227,7 +229,8 @@ final class RaftLog {
      */
     void acceptApplying(long index, long bytes, boolean allowUnstable) {
         Invariant.check(index <= committed,
-                "an uncommitted entry would be applied (index, commit index)", index, committed);
+                "entry %s would be applied, although the commit index is only %s", index,
+                committed);
         applying = index;
         applyingBytes += bytes;
         // If the limit has cut the issued entries short, it counts as reached, even if a few bytes
@@ -314,7 +317,7 @@ final class RaftLog {
             throw new CompactedException();
         }
         Invariant.check(from <= to && to <= lastIndex() + 1,
-                "the requested range of entries is outside the log (from, to)", from, to);
+                "the requested range of entries [%s, %s) is outside the log", from, to);
         if (from == to) {
             return List.of();
         }

@@ -116,7 +116,7 @@ final class Replicator {
             return false;
         }
         Invariant.check(!snapshot.isEmpty(),
-                "the log is compacted, but storage has no snapshot (first index, follower's next index)",
+                "storage has no snapshot, although the log starts at index %s and a follower needs index %s",
                 raft.log().firstIndex(), progress.next());
         tracer.snapshotSent(raft.log().firstIndex(), raft.log().committed(), snapshot.id(), peer,
                 progress);

@@ -160,7 +160,7 @@ final class Unstable {
             offsetInProgress = Math.min(offsetInProgress, from);
         }
         Invariant.check(from == offset + entries.size(),
-                "an append would leave a gap in the unstable log (appended index, first unstable index)",
+                "an append at index %s would leave a gap in the unstable log, which starts at index %s",
                 from, offset);
         entries.ensureCapacity(entries.size() + added.size());
         for (int i = 0; i < added.size(); i++) { // addAll would first copy an immutable list.
@@ -196,7 +196,7 @@ final class Unstable {
     /** The entries in [from, to), limited to {@code bytesMax}, but at least one. */
     List<Entry> slice(long from, long to, long bytesMax) {
         Invariant.check(from >= offset && to <= offset + entries.size(),
-                "the requested range of entries is outside the unstable log (from, to)",
+                "the requested range of entries [%s, %s) is outside the unstable log",
                 from, to);
         return EntrySlices.slice(entries, (int) (from - offset), (int) (to - offset), bytesMax);
     }

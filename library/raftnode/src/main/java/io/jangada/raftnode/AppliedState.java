@@ -36,8 +36,9 @@ public record AppliedState(EntryId last, ConfState confState) {
      */
     public static AppliedState decode(Bytes encoded) {
         if (encoded.size() < 2 * Long.BYTES) {
-            throw new IllegalArgumentException("cannot decode the AppliedState: expected more than "
-                    + 2 * Long.BYTES + " bytes, but got " + encoded.size());
+            throw new IllegalArgumentException(
+                    "cannot decode a truncated AppliedState: expected more than "
+                            + 2 * Long.BYTES + " bytes, but got " + encoded.size());
         }
         FieldReader in = new FieldReader(encoded);
         return new AppliedState(new EntryId(in.int64(), in.int64()),

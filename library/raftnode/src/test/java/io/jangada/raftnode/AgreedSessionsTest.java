@@ -188,7 +188,7 @@ class AgreedSessionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.sessions, from its start", "1.added, added later"})
+    @CsvSource({"1.sessions, since the group was created", "1.added, added later"})
     void otherFilesOfAnEarlierReleaseStillCount(String file, String advice) throws IOException {
         assertRefused(ofEarlierRelease(file), advice);
     }

@@ -100,7 +100,8 @@ class OneHistoryTest {
 
         restart(2, 3);
 
-        assertThat(problems(2)).contains("GroupStart.NEW does not bootstrap it again",
+        assertThat(problems(2)).contains(
+                "GroupStart.NEW cannot bootstrap a group that was recovered",
                 "have the leader add this member");
         assertThat(takesWrites(2)).isFalse();
         hosts.done(node(1).membership().addVoter(Hosts.member(2), Cluster.LONG));
@@ -132,7 +133,7 @@ class OneHistoryTest {
         hosts.pause();
 
         assertThat(node(4).status().term()).as("the term before any campaign").isOne();
-        assertThat(problems(4)).contains("destroy the group on this host, start the group again");
+        assertThat(problems(4)).contains("destroy the group on this host and start it again");
         hosts.destroy(GROUP, 4, 5);
         hosts.begin(GROUP, 4, 5);
         restart(1);

@@ -144,7 +144,8 @@ final class BatchBuffer {
                 at = replayEntries(content, segment, offset, at);
             } else {
                 Invariant.check(content.replay(buffer, at, segment, offset + at),
-                        "the log wrote an invalid record (batch offset, record offset)", offset,
+                        "the WAL batch written at byte %s has an invalid record at offset %s",
+                        offset,
                         at);
                 at = after(at);
             }

@@ -54,7 +54,7 @@ final class BlankFile {
     /** Hands over the file, which must be filled. */
     DiskFile take() {
         Invariant.check(isFilled(),
-                "a new log segment was used before it was fully preallocated (allocated bytes, size)",
+                "a new WAL segment was used when only %s of its %s bytes were preallocated",
                 filledBytes, bytes);
         return file;
     }

@@ -30,7 +30,7 @@ public final class ConfStateCodec {
      */
     public static ConfState decode(Bytes encoded) {
         return decode(encoded.asByteBuffer()).orElseThrow(() -> new IllegalArgumentException(
-                "cannot decode the membership (ConfState): its " + encoded.size()
+                "corrupt data: cannot decode the membership (ConfState): its " + encoded.size()
                         + " bytes are malformed"));
     }
 

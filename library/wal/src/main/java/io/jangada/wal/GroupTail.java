@@ -30,14 +30,16 @@ final class GroupTail {
         long expected = entries.getFirst().index();
         if (expected <= markIndex || expected > lastIndex + 1) {
             throw new IllegalArgumentException(
-                    "group " + group + ": cannot append entries from index " + expected
+                    "invalid WAL write for group " + group + ": cannot append entries from index "
+                            + expected
                             + ": they must overlap or directly follow the log's entries "
                             + (markIndex + 1) + " to " + lastIndex);
         }
         for (int i = 0; i < entries.size(); i++) {
             if (entries.get(i).index() != expected) {
                 throw new IllegalArgumentException(
-                        "group " + group + ": entries must be consecutive, but got index "
+                        "invalid WAL write for group " + group
+                                + ": entries must be consecutive, but got index "
                                 + entries.get(i).index() + " where " + expected + " was expected");
             }
             expected++;
@@ -50,15 +52,17 @@ final class GroupTail {
 
     void checkHardState(HardState state, long lastIndexThen) {
         if (state.commit() > lastIndexThen) {
-            throw new IllegalArgumentException("group " + group + ": cannot save commit index "
-                    + state.commit() + ", because the log ends at index " + lastIndexThen);
+            throw new IllegalArgumentException(
+                    "invalid WAL write for group " + group + ": cannot save commit index "
+                            + state.commit() + ", because the log ends at index " + lastIndexThen);
         }
     }
 
     void checkMark(SnapshotMark next) {
         if (next.index() < markIndex) {
-            throw new IllegalArgumentException("group " + group
-                    + ": cannot record a snapshot at index " + next.index()
+            throw new IllegalArgumentException("invalid WAL write for group " + group
+                    + ": cannot record a"
+                    + " snapshot at index " + next.index()
                     + ", because the log already records a later one at index " + markIndex);
         }
     }

@@ -64,7 +64,9 @@ final class LogReader implements Closeable {
 
     ActiveSegment active() {
         if (active == null) {
-            throw new IllegalStateException("no write-ahead log was found in " + directory);
+            throw new IllegalStateException(
+                    "no write-ahead log was found in " + directory + "; check the path,"
+                            + " and that its volume is mounted");
         }
         return active;
     }

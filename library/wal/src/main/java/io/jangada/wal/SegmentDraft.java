@@ -48,7 +48,7 @@ final class SegmentDraft implements Closeable {
         ByteBuffer sealed = batch.seal(format, end, nextBatch);
         int bytes = sealed.remaining();
         Invariant.check(end + bytes <= segment.header().fileBytes(),
-                "a batch does not fit into its new log segment (needed bytes, segment size)",
+                "a write needs a WAL segment of %s bytes, but the new segment has only %s",
                 end + bytes,
                 segment.header().fileBytes());
         file.write(sealed, end);

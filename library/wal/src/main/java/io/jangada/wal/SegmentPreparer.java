@@ -145,7 +145,10 @@ final class SegmentPreparer {
      */
     void checkRemoved() throws IOException {
         if (removed.isCompletedExceptionally()) {
-            throw new IOException("cannot delete an old log segment", removed.exceptionNow());
+            throw new IOException(
+                    "cannot delete an old log segment; check the disk and the permissions of the"
+                            + " WAL directory",
+                    removed.exceptionNow());
         }
     }
 

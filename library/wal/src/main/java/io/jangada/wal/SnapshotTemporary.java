@@ -61,7 +61,7 @@ final class SnapshotTemporary {
     private void checkNoForceFailed() throws IOException {
         if (hasForceFailed) {
             throw new IOException("cannot complete the snapshot file " + path
-                    + ", because an earlier fsync of it failed");
+                    + ", because an earlier fsync of the file failed; check the disk");
         }
     }
 

@@ -70,7 +70,8 @@ public final class Frames extends MessageToMessageCodec<ByteBuf, ClientMessage> 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf frame, List<Object> out) {
         if (!frame.isReadable(Integer.BYTES)) {
-            throw new CorruptedFrameException("a received frame is too short to have a checksum");
+            throw new CorruptedFrameException(
+                    "corrupt data on the connection: a received frame is too short to have a checksum");
         }
         int expected = frame.readInt();
         Bytes encoded = Bytes.wrap(ByteBufUtil.getBytes(frame));

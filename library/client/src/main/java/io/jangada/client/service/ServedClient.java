@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private static final long HELLO_SECONDS_MAX = 10;
     private static final Outcome NO_MEMORY = new Outcome.Failed(Failure.REFUSED,
-            "the host has reached its memory limit for pending requests");
+            "the host has reached its memory limit for pending requests; retry later");
 
     private enum State {
         NEW, ACCEPTED, CLOSING
@@ -73,7 +73,8 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         } else if (state == State.NEW && message instanceof ClientMessage.Hello hello) {
             handleHello(hello);
         } else {
-            reject("the client sent an unexpected " + message.getClass().getSimpleName()
+            reject("protocol error: the client sent an unexpected "
+                    + message.getClass().getSimpleName()
                     + " message");
         }
     }
@@ -105,7 +106,7 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
             reply(request,
                     new Outcome.Failed(Failure.REFUSED,
                             "the connection has reached its limit of " + settings.openCallsMax()
-                                    + " open calls"));
+                                    + " open calls; retry when some have completed"));
         } else if (!requests.maybeTake(request.group(), bytes)) {
             calls.release(request.group(), 1);
             reply(request, NO_MEMORY);
@@ -149,7 +150,8 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         return answers.maybeTake(request.group(), bytes)
                 ? outcome
                 : new Outcome.Failed(Failure.UNKNOWN,
-                        "the host dropped the response, because it has reached its memory limit for unsent responses");
+                        "the host dropped the response, because it has reached its memory limit for unsent"
+                                + " responses; the request may have taken effect");
     }
 
     private static int valueBytes(Outcome outcome) {

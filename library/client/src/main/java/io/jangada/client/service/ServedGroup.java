@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class ServedGroup<R> {
     private static final Outcome NOT_BEGUN = new Outcome.Failed(Failure.REFUSED,
             "the query did not start in time: the member is busy, has no leader, or has not yet applied"
-                    + " the required entries");
+                    + " the required entries; retry later");
 
     private final RaftNode<SessionAnswer<R>> node;
     private final ResultCodec<R> results;
@@ -180,7 +180,7 @@ final class ServedGroup<R> {
                         "the command's result is not available:"
                                 + " the session no longer stores it, or an operator skipped the command's log entry");
             case SessionAnswer.Malformed<R>() -> new Outcome.Failed(Failure.INVALID,
-                    "the group's state machine cannot decode the session command");
+                    "malformed request: the group's state machine cannot decode the session command");
         };
     }
 

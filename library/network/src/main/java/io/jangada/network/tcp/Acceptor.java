@@ -200,7 +200,8 @@ final class Acceptor {
             }
             if (kind != FrameKind.HELLO || current == null || done) {
                 throw new ProtocolException(
-                        "received an unexpected " + kind + " frame during the handshake");
+                        "peer protocol error: received an unexpected " + kind
+                                + " frame during the handshake");
             }
             done = true;
             try {

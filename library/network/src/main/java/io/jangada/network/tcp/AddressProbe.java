@@ -89,8 +89,9 @@ final class AddressProbe implements Dialer.Attempt {
     public Conversation established(Connection connection) {
         found.complete(Optional.of(address()));
         throw new IllegalStateException(
-                "member " + Long.toHexString(member.id())
-                        + " accepted a connection from its own member ID, which it should have refused");
+                "protocol error: member " + Long.toHexString(member.id())
+                        + " accepted a connection from its own member ID, which it should have refused; please"
+                        + " report this error");
     }
 
     @Override

@@ -20,9 +20,10 @@ final class BodyInflater implements AutoCloseable {
     ByteBuffer inflate(ByteBuffer body, int bytesMax) throws ProtocolException {
         int size = body.remaining() <= Integer.BYTES ? 0 : body.getInt();
         if (size < 1 || size > bytesMax || size > (long) RATIO_MAX * body.remaining()) {
-            throw new ProtocolException("a compressed frame of " + body.remaining()
-                    + " bytes claims an invalid uncompressed size of " + size
-                    + " bytes; the frame limit is " + bytesMax);
+            throw new ProtocolException(
+                    "malformed data from a peer: a compressed frame of " + body.remaining()
+                            + " bytes claims an invalid uncompressed size of " + size
+                            + " bytes; the frame limit is " + bytesMax);
         }
         // One byte more than expected reveals a body that is too long.
         ByteBuffer target = ByteBuffer.allocate(size + 1);
@@ -35,7 +36,7 @@ final class BodyInflater implements AutoCloseable {
         }
         if (!inflater.finished() || target.position() != size || body.hasRemaining()) {
             throw new ProtocolException(
-                    "a compressed frame does not decompress to its declared size");
+                    "malformed data from a peer: a compressed frame does not decompress to its declared size");
         }
         return target.flip();
     }

@@ -257,7 +257,7 @@ final class Connection extends ByteToMessageDecoder {
     private ByteBuffer inflated(ByteBuffer body) throws ProtocolException {
         if (compression != Compression.DEFLATE) {
             throw new ProtocolException(
-                    "received a compressed frame, but the handshake did not enable compression");
+                    "peer protocol error: received a compressed frame, but the handshake did not enable compression");
         }
         BodyInflater now = inflater == null ? new BodyInflater() : inflater;
         inflater = now;

@@ -296,7 +296,8 @@ final class Dialer {
             if (kind != FrameKind.WELCOME || body.remaining() < 12 || current == null
                     || isWelcomed) {
                 throw new ProtocolException(
-                        "received an unexpected " + kind + " frame during the handshake");
+                        "peer protocol error: received an unexpected " + kind
+                                + " frame during the handshake");
             }
             if (body.getLong() != dialing.hello.to()) {
                 throw new ProtocolException(

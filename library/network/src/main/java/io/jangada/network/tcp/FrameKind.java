@@ -77,7 +77,8 @@ enum FrameKind {
     /** Decodes a kind. */
     static FrameKind of(byte code) throws ProtocolException {
         if (code < 1 || code >= BY_CODE.length) {
-            throw new ProtocolException("received a frame of unknown kind " + code);
+            throw new ProtocolException(
+                    "peer protocol error: received a frame of unknown kind " + code);
         }
         return BY_CODE[code];
     }

@@ -105,8 +105,9 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
                     + (spoken == FIRST ? "" : FIRST + " to ") + spoken);
         }
         if (body.remaining() < BYTES - VERSIONS_BYTES) {
-            throw new ProtocolException("the handshake is truncated: only " + body.remaining()
-                    + " bytes follow the protocol versions");
+            throw new ProtocolException(
+                    "peer protocol error: the handshake is truncated: only " + body.remaining()
+                            + " bytes follow the protocol versions");
         }
         byte kind = body.get();
         StreamKind stream = switch (kind) {
@@ -114,7 +115,7 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
             case 2 -> StreamKind.SNAPSHOT;
             case 3 -> StreamKind.ENTRIES;
             default -> throw new ProtocolException(
-                    "the handshake requests a stream of unknown kind " + kind);
+                    "peer protocol error: the handshake requests a stream of unknown kind " + kind);
         };
         int common = Math.min(newest, spoken);
         return new Hello(body.getLong(), body.getLong(), body.getLong(), stream,

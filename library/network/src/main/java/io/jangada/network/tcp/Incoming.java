@@ -40,7 +40,7 @@ final class Incoming implements Conversation {
             case HELLO, WELCOME, REFUSAL, PONG, SNAPSHOT_BEGIN, SNAPSHOT_PART, SNAPSHOT_END,
                     SNAPSHOT_ACK, SNAPSHOT_RESULT, QUESTION, ANSWER, REMOVED, CREDENTIAL ->
                 throw new ProtocolException(
-                        "received an unexpected " + kind
+                        "peer protocol error: received an unexpected " + kind
                                 + " frame on a connection for Raft messages");
         }
     }
@@ -63,8 +63,9 @@ final class Incoming implements Conversation {
 
     static Bytes readNote(ByteBuffer body) throws ProtocolException {
         if (body.remaining() > Network.NOTE_BYTES_MAX) {
-            throw new ProtocolException("received a control message of " + body.remaining()
-                    + " bytes, but the limit is " + Network.NOTE_BYTES_MAX);
+            throw new ProtocolException(
+                    "peer protocol error: received a control message of " + body.remaining()
+                            + " bytes, but the limit is " + Network.NOTE_BYTES_MAX);
         }
         return Bytes.copyOf(body);
     }

@@ -558,7 +558,8 @@ final class PeerLink {
                         SNAPSHOT_END, SNAPSHOT_ACK, SNAPSHOT_RESULT, QUESTION,
                         ANSWER, REMOVED, CREDENTIAL ->
                     throw new ProtocolException(
-                            "received an unexpected " + kind + " frame on an outgoing connection");
+                            "peer protocol error: received an unexpected " + kind
+                                    + " frame on an outgoing connection");
             }
         }
 

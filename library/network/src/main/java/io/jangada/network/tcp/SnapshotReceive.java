@@ -85,7 +85,8 @@ final class SnapshotReceive implements Conversation {
             end(body.getLong());
         } else {
             throw new ProtocolException(
-                    "received an unexpected " + kind + " frame during a snapshot transfer");
+                    "peer protocol error: received an unexpected " + kind
+                            + " frame during a snapshot transfer");
         }
     }
 
@@ -97,8 +98,9 @@ final class SnapshotReceive implements Conversation {
         Message message = Incoming.decode(body);
         if (!(message instanceof Message.InstallSnapshot header) || totalBytes < 0
                 || header.to() != identity.memberId() || !Incoming.maySay(from, header)) {
-            throw new ProtocolException("received an invalid offer of a snapshot of " + totalBytes
-                    + " bytes: " + message);
+            throw new ProtocolException(
+                    "peer protocol error: received an invalid offer of a snapshot of " + totalBytes
+                            + " bytes: " + message);
         }
         task(() -> open(new SnapshotOffer(header, totalBytes, contentId)));
     }
@@ -108,7 +110,8 @@ final class SnapshotReceive implements Conversation {
         int size = body.remaining();
         if (position != received || size > totalBytes - received
                 || received + size - written > windowBytes) {
-            throw new ProtocolException("the snapshot part [" + position + ", " + (position + size)
+            throw new ProtocolException("peer protocol error: the snapshot part [" + position + ", "
+                    + (position + size)
                     + ") is out of order or too large: of " + totalBytes + " bytes, " + received
                     + " were received and " + written + " written");
         }
@@ -120,7 +123,8 @@ final class SnapshotReceive implements Conversation {
     private void end(long total) throws ProtocolException {
         if (total != totalBytes || received != totalBytes) {
             throw new ProtocolException(
-                    "the sender finished the snapshot at an unexpected size: received " + received
+                    "peer protocol error: the sender finished the snapshot at an unexpected size: received "
+                            + received
                             + " of " + totalBytes + " bytes");
         }
         ended = true;
@@ -220,7 +224,7 @@ final class SnapshotReceive implements Conversation {
             Optional<SnapshotSink> opened = listener.openSnapshot(group, from, offer);
             if (opened.isEmpty()) {
                 answer(false,
-                        "declined, because this member does not need it or cannot use it now");
+                        "declined, because this member does not need the snapshot or cannot use it now");
                 return;
             }
             sink = opened.get();

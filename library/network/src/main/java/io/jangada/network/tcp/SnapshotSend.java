@@ -158,7 +158,8 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
             acknowledged(body.getLong(), body.getLong());
         } else {
             throw new ProtocolException(
-                    "received an unexpected " + kind + " frame in response to a snapshot");
+                    "peer protocol error: received an unexpected " + kind
+                            + " frame in response to a snapshot");
         }
     }
 
@@ -176,7 +177,8 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
         if (position < 0 || position < acked || position > sent || position > totalBytes
                 || windowBytes < 1) {
             throw new ProtocolException(
-                    "the peer sent an invalid acknowledgement for byte " + position + " of the "
+                    "protocol error in a snapshot transfer: the peer sent an invalid acknowledgement for byte "
+                            + position + " of the "
                             + sent + " bytes sent, with a window of " + windowBytes + " bytes");
         }
         acked = position;

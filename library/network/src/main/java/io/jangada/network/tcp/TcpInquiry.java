@@ -114,7 +114,8 @@ public final class TcpInquiry {
             }
             if (kind != FrameKind.ANSWER) {
                 throw new ProtocolException(
-                        "received an unexpected " + kind + " frame instead of a response");
+                        "peer protocol error: received an unexpected " + kind
+                                + " frame instead of a response");
             }
             future.complete(new Reply(Bytes.copyOf(body), credential));
         }

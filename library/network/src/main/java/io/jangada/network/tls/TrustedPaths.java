@@ -97,7 +97,9 @@ final class TrustedPaths {
         requireUse(shown, role);
         if (authorities.contains(shown)) {
             if (shown.hasUnsupportedCriticalExtension()) {
-                throw new CertificateException(name(shown) + " has an unknown critical extension");
+                throw new CertificateException(
+                        name(shown) + " has an unknown critical extension; reissue the"
+                                + " certificate without that extension");
             }
             return;
         }

@@ -10,7 +10,7 @@ public final class Invariant {
     /**
      * Checks {@code holds}.
      *
-     * @param rule the condition in words
+     * @param rule the violation in words, with a {@code %s} for each number; if it has none, the numbers are appended
      * @param first the first number of the condition
      * @param second the second number of the condition
      * @throws InvariantViolation if the condition does not hold; the member must stop, and its
@@ -18,7 +18,9 @@ public final class Invariant {
      */
     public static void check(boolean holds, String rule, long first, long second) {
         if (!holds) {
-            throw new InvariantViolation(rule + ": " + first + ", " + second);
+            throw new InvariantViolation(rule.contains("%s")
+                    ? rule.formatted(first, second)
+                    : rule + ": " + first + ", " + second);
         }
     }
 }

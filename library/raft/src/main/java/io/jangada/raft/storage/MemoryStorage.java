@@ -81,7 +81,7 @@ public final class MemoryStorage implements Storage {
             throw new CompactedException();
         }
         Invariant.check(to <= lastIndex() + 1,
-                "the requested range of entries ends beyond the log (end of range, last index)", to,
+                "the entries before index %s were requested, but the log ends at index %s", to,
                 lastIndex());
         if (from >= tailFirst()) {
             return EntrySlices.slice(entries, position(from), position(to), bytesMax);
@@ -137,10 +137,10 @@ public final class MemoryStorage implements Storage {
         int compacted = (int) Math.max(0, firstIndex() - added.getFirst().index());
         long from = added.get(compacted).index();
         Invariant.check(from <= lastIndex() + 1,
-                "an append would leave a gap in the log (appended index, last index)", from,
+                "an append at index %s would leave a gap in the log, which ends at index %s", from,
                 lastIndex());
         Invariant.check(from >= tailFirst(),
-                "an append would replace a read-only entry (appended index, first writable index)",
+                "an append at index %s would replace a read-only entry (the first writable index is %s)",
                 from,
                 tailFirst());
         remove(position(from), entries.size());
@@ -232,7 +232,7 @@ public final class MemoryStorage implements Storage {
             throw new SnapshotOutOfDateException();
         }
         Invariant.check(index <= lastIndex(),
-                "the snapshot index is beyond the last entry (snapshot index, last index)", index,
+                "the snapshot index %s is beyond the last entry, at index %s", index,
                 lastIndex());
         snapshot = new Snapshot(index == start.index() ? start : id(index), confState, data);
         return snapshot;
@@ -249,7 +249,7 @@ public final class MemoryStorage implements Storage {
             throw new CompactedException();
         }
         Invariant.check(index <= lastIndex(),
-                "the compaction index is beyond the last entry (compaction index, last index)",
+                "the compaction index %s is beyond the last entry, at index %s",
                 index,
                 lastIndex());
         EntryId last = id(index);

@@ -41,7 +41,7 @@ final class PackedEntries {
     /** Adds {@code entry}, which must follow the last one. */
     void add(Entry entry) {
         Invariant.check(isEmpty() || entry.index() == last() + 1,
-                "entries are not consecutive (index, previous index)",
+                "log entries are not consecutive: index %s follows index %s",
                 entry.index(), isEmpty() ? 0 : last());
         int size = entry.data().size();
         if (isEmpty() || !slabs.getLast().fits(size)) {

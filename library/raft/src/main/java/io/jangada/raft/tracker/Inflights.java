@@ -82,7 +82,8 @@ public final class Inflights {
      */
     public void add(long lastIndex, long payloadBytes) {
         if (isFull()) {
-            throw new IllegalStateException("cannot add the append up to index " + lastIndex
+            throw new IllegalStateException("internal error: cannot add the append up to index "
+                    + lastIndex
                     + ": the inflight window is full, with " + count + " appends and " + bytes
                     + " bytes");
         }

@@ -209,7 +209,8 @@ public final class Progress {
             }
             case PROBE -> flowPaused |= count > 0;
             case SNAPSHOT -> throw new IllegalStateException(
-                    "cannot send " + count + " entries to a follower while its snapshot at index "
+                    "internal error: cannot send " + count
+                            + " entries to a follower while its snapshot at index "
                             + pendingSnapshot + " is pending");
         }
     }

@@ -116,7 +116,7 @@ final class PackedLogTest {
         storage.pack(10_000);
         assertThatThrownBy(() -> storage.append(
                 List.of(new Entry(2, 17, EntryType.NORMAL, Bytes.EMPTY))))
-                .isInstanceOf(InvariantViolation.class).hasMessageContaining("packed");
+                .isInstanceOf(InvariantViolation.class).hasMessageContaining("read-only");
     }
 
     @Test

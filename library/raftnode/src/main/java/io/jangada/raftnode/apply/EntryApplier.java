@@ -259,7 +259,7 @@ public final class EntryApplier<R> implements AppliedIndex {
                 continue;
             }
             Invariant.check(entry.index() == reached + 1,
-                    "the entries to apply are not consecutive (next index, previous index)",
+                    "the entries to apply are not consecutive: index %s follows index %s",
                     entry.index(), reached);
             if (reached == batchEndIndex) {
                 flush();
@@ -364,8 +364,9 @@ public final class EntryApplier<R> implements AppliedIndex {
         timeline.applying(commands.getLast().index());
         List<R> results = apply(batch);
         int count = results.size();
-        Invariant.check(count > 0 && count <= batch.size(), "the state machine must return one "
-                + "result for each applied command (results, commands)",
+        Invariant.check(count > 0 && count <= batch.size(),
+                "the state machine returned %s results for %s"
+                        + " commands, but must return one result for each applied command",
                 count, batch.size());
         for (int i = begin; i < begin + count; i++) {
             agreement.applied(commands.get(i));

@@ -84,8 +84,8 @@ public final class OwnChecksum {
         } catch (IOException | RuntimeException | StackOverflowError | LinkageError
                 | AssertionError failed) {
             LOGGER.log(Level.DEBUG,
-                    "cannot compute the checksum of the state, so this member is left out of"
-                            + " the comparison",
+                    "cannot compute the checksum of the state machine, so this member is left out when the"
+                            + " members' states are compared",
                     failed); // The next snapshot fails too, and reports it.
             return OptionalLong.empty();
         }

@@ -73,7 +73,8 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      */
     public void requireLog(long group) throws IOException {
         if (!hasLog(group)) {
-            throw new IOException("the member has no log in " + walDirectory);
+            throw new IOException("the member has no log in " + walDirectory
+                    + "; check that this is the member's WAL directory");
         }
     }
 

@@ -128,7 +128,7 @@ public record LogTail(AppliedState base, List<Entry> entries) {
             List<Command> batch = firstBatch(commands.subList(begin, commands.size()), limits);
             int count = applyBatch(machine, batch);
             Invariant.check(count > 0 && count <= batch.size(),
-                    "the state machine must return one result for each applied command (results, commands)",
+                    "the state machine returned %s results for %s commands, but must return one result for each applied command",
                     count,
                     batch.size());
             begin += count;
@@ -173,9 +173,10 @@ public record LogTail(AppliedState base, List<Entry> entries) {
             return new Changer(from, change.index(), 1, 0).change(ConfChangeEntries.open(change))
                     .config().toConfState();
         } catch (ConfChangeException impossible) {
-            throw new InvariantViolation("the membership change in entry " + change.id()
-                    + " cannot be applied to the configuration " + before + ": "
-                    + impossible.getMessage());
+            throw new InvariantViolation(
+                    "the Raft log is inconsistent: the membership change in entry " + change.id()
+                            + " cannot be applied to the configuration " + before + ": "
+                            + impossible.getMessage());
         }
     }
 }

@@ -25,7 +25,7 @@ public record TailEnd(AppliedState state, long uncommittedCount) {
         while (state.index() < recovered.storage().lastIndex()) {
             LogTail page = new LogTail(state, stored.read(state.index() + 1, PAGE_BYTES));
             Invariant.check(!page.entries().isEmpty(),
-                    "the WAL is missing an entry (missing index, last index)",
+                    "the WAL is missing entry %s, although the log ends at index %s",
                     state.index() + 1, recovered.storage().lastIndex());
             reader.accept(page);
             state = new AppliedState(page.last(), page.members());

@@ -131,8 +131,8 @@ final class MembershipSteps {
             return view.nowTick() < lastTick + (areActive ? 2 * patienceTicks : 0)
                     ? WAIT
                     : refused(ChangeRefusal.WOULD_LOSE_QUORUM, view,
-                            "too few active voters: the change needs a"
-                                    + " majority before and after it, but the leader heard from "
+                            "too few active voters: a membership change needs a majority of both the current and"
+                                    + " the future voters, but the leader heard from "
                                     + active(view, then) + " of the future voters "
                                     + then + " and " + active(view, now) + " of the current voters "
                                     + now);
@@ -286,7 +286,7 @@ final class MembershipSteps {
             return view.nowTick() < lastTick
                     ? WAIT
                     : refused(ChangeRefusal.CHANGE_IN_PROGRESS, view,
-                            "another call is changing the voters; retry when it has finished");
+                            "another call is changing the voters of the group; retry when it has finished");
         }
     }
 

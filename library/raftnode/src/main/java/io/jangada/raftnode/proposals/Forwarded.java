@@ -164,7 +164,7 @@ public record Forwarded(long group, long member, Network network, Inbox inbox,
                 "an earlier membership change may be pending: retry when the leader has applied index "
                         + index + " (it has applied " + applied + ")";
             case ConfChangeRefusal.MustLeaveJoint() ->
-                "the group must first leave its joint configuration";
+                "the group must first leave its joint configuration, before any other membership change";
             case ConfChangeRefusal.NotJoint() -> "there is no joint configuration to leave";
             case ConfChangeRefusal.Impossible(String explanation) -> explanation;
         };

@@ -105,15 +105,16 @@ public final class Fence {
         if (group.config().start() != GroupStart.NEW || known.admits(last.term())) {
             return Optional.empty();
         }
-        return Optional.of("the group was recovered as " + known.standing()
-                + ", so GroupStart.NEW does not bootstrap it again. This member has no"
-                + " entries: "
-                + (last.index() == 0
-                        ? ""
-                        : "unless a leader repairs this member, destroy the group on this host, start the group again, and ")
-                + "have the leader add this member. If you have destroyed the group on all hosts and want an empty"
-                + " one, stop the group and call RaftHost.create with"
-                + " generation " + (known.newest() + 1));
+        return Optional.of(
+                "this member has no log entries, and GroupStart.NEW cannot bootstrap a group that was"
+                        + " recovered from quorum loss (recoveries: " + known.standing() + "). "
+                        + (last.index() == 0
+                                ? ""
+                                : "If no leader repairs this member, destroy the group on this host and start it again first. ")
+                        + "To join the recovered group, have the leader add this member. If you have destroyed the group"
+                        + " on all hosts and want an empty"
+                        + " one, stop the group and call RaftHost.create with"
+                        + " generation " + (known.newest() + 1));
     }
 
     /** Returns {@code message} as the peer must get it. */

@@ -104,7 +104,7 @@ public final class FirstEntries {
         return "If the group never accepted a write, "
                 + (hasInitialState ? "first keep a copy of its initial state. Then " : "")
                 + "destroy the group on each initial member, call RaftHost.create on each with identical member lists"
-                + (hasInitialState ? ", that state" : "") + " and generation "
+                + (hasInitialState ? ", the copied initial state" : "") + " and generation "
                 + (Generations.of(group.status().term()) + 1) + ", and start the group";
     }
 

@@ -67,7 +67,7 @@ public final class MemberRecord {
         logs = in.map(PEERS_MAX, () -> new Logs(Run.read(in), in.map(LOGS_MAX, in::entryId)));
         if (in.hasMore()) {
             throw new MalformedFieldException(
-                    "the member record has " + in.rest().size() + " unexpected bytes"
+                    "the member record is corrupt: it has " + in.rest().size() + " unexpected bytes"
                             + " after the last field");
         }
     }

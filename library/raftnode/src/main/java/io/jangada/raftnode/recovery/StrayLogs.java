@@ -79,7 +79,7 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
             } catch (IOException failed) { // The peer's next report brings another attempt.
                 LOGGER.log(Level.DEBUG,
                         "cannot record on disk which of this host's Raft logs may have diverged from those of the other members;"
-                                + " retrying at the peer's next report",
+                                + " retrying when the peer next reports its log positions",
                         failed);
             }
         });

@@ -73,7 +73,8 @@ public final class SessionRows {
         if (version != VERSION) {
             throw new IOException(
                     "the stored session table has version " + version
-                            + ", but this release reads version " + VERSION);
+                            + ", but this release reads version " + VERSION
+                            + ": run the Jangada release that wrote the table");
         }
         ByteBuffer fields = fields(HEAD_KEY, head);
         table.replace(fields.getLong(Long.BYTES), fields.getLong(2 * Long.BYTES), sessions());

@@ -314,7 +314,8 @@ public final class SessionTable {
         int version = in.readInt();
         if (version != VERSION) {
             throw new IOException("the session table has version " + version
-                    + ", but this release reads version " + VERSION);
+                    + ", but this release reads version " + VERSION
+                    + ": run the Jangada release that wrote the table");
         }
         long storedMillis = in.readLong();
         List<Entry> stored = new ArrayList<>();
@@ -331,7 +332,7 @@ public final class SessionTable {
                 Bytes answer = Bytes.wrap(in.readNBytes(size));
                 if (answer.size() != size) {
                     throw new IOException(
-                            "the snapshot's session table is truncated in the middle of session "
+                            "corrupt snapshot: the session table is truncated in the middle of session "
                                     + id);
                 }
                 session.answers.put(number, answer);

@@ -51,7 +51,8 @@ final class FilesReceiver implements Receiver {
     public void write(ByteBuffer part) throws IOException {
         if (part.remaining() > totalBytes - position) {
             throw new InvalidFilesException(
-                    "the received snapshot is longer than the announced " + totalBytes + " bytes");
+                    "the received snapshot is rejected, because it is longer than the announced "
+                            + totalBytes + " bytes");
         }
         isSpoiled = true;
         while (manifest == null && part.hasRemaining()) {
@@ -85,7 +86,7 @@ final class FilesReceiver implements Receiver {
         long sentBytes = position + sent.fileBytes();
         if (!sets.isOwn(sent) || !sent.at().equals(offered) || sentBytes != totalBytes) {
             throw new InvalidFilesException(
-                    "the received snapshot's manifest has cluster %x, group %d, %s and %d bytes"
+                    "the received snapshot is rejected: its manifest has cluster %x, group %d, %s and %d bytes"
                             .formatted(sent.clusterId(), sent.group(), sent.at(), sentBytes)
                             + ", but the sender announced cluster %x, group %d, %s and %d bytes"
                                     .formatted(sets.clusterId, sets.group, offered, totalBytes));
@@ -146,7 +147,7 @@ final class FilesReceiver implements Receiver {
     public void suspend() throws IOException {
         if (isSpoiled) {
             throw new IOException(
-                    "an earlier chunk of the snapshot was invalid, or could not be written");
+                    "the snapshot transfer failed: an earlier chunk of the snapshot was invalid, or could not be written");
         }
         forceAndClose();
     }

@@ -65,7 +65,7 @@ final class IncomingSnapshots {
         if (accepted.size() >= ACCEPTED_MAX) {
             throw new IOException(
                     "cannot accept a snapshot yet: " + ACCEPTED_MAX + " earlier snapshots are still"
-                            + " waiting to be restored");
+                            + " waiting to be restored; the leader will retry");
         }
         Receiver begun = partial.take(offer);
         Receiver receiver = begun != null ? begun : begin(offer);
@@ -157,7 +157,8 @@ final class IncomingSnapshots {
             checkRunning();
             if (position != receiver.bytes()) {
                 throw new IOException(
-                        "a snapshot chunk arrived out of order: its offset is " + position
+                        "the snapshot transfer failed: a snapshot chunk arrived out of order: its offset is "
+                                + position
                                 + ", expected " + receiver.bytes());
             }
             receiver.write(part.asByteBuffer());

@@ -92,7 +92,7 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
             return new InvalidFilesException(
                     "the snapshot's file " + name
                             + " no longer has " + bytes
-                            + " bytes, so it changed after the snapshot was taken");
+                            + " bytes, so it changed after the snapshot was taken; the files of a snapshot must never change");
         }
 
         void verify(CRC32C content) throws IOException {
@@ -159,7 +159,7 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
     /** Returns the size of an encoded manifest, if it is within the limits. */
     static int checkSize(long bytes) throws IOException {
         if (bytes <= HEAD_BYTES || bytes > BYTES_MAX) {
-            throw new InvalidFilesException("a snapshot's manifest has " + bytes
+            throw new InvalidFilesException("invalid snapshot: its manifest has " + bytes
                     + " bytes, must have between " + (HEAD_BYTES + 1) + " and " + BYTES_MAX);
         }
         return (int) bytes;
@@ -221,7 +221,9 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
             if (version != wanted) {
                 throw new IOException(
                         "a snapshot's manifest has version " + version
-                                + ", but this member expects version " + wanted);
+                                + ", but this member expects version " + wanted
+                                + "; check that the same Jangada"
+                                + " release and kind of state machine wrote the snapshot");
             }
             long clusterId = in.readLong();
             long group = in.readLong();
@@ -247,7 +249,7 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
             }
             if (i > 0 && file.name().compareTo(files.getLast().name()) <= 0) {
                 throw new InvalidFilesException(
-                        "a snapshot's manifest lists the file " + file.name()
+                        "malformed snapshot: its manifest lists the file " + file.name()
                                 + " twice or out of order");
             }
             if (file.bytes() < 0 || file.bytes() > FILE_BYTES_MAX) {

@@ -35,7 +35,7 @@ final class TreeNames {
         }
         if (directories.isEmpty()) {
             throw new InvalidFilesException(
-                    "a snapshot is missing the directory " + FileTree.STATE);
+                    "malformed snapshot: it is missing the directory " + FileTree.STATE);
         }
     }
 

@@ -65,7 +65,7 @@ public final class Der {
             }
             at = contents.to();
         }
-        throw new IOException("a required DER field is missing");
+        throw new IOException("malformed key: a required DER field is missing");
     }
 
     /** Where the contents of a value are. */
@@ -86,7 +86,7 @@ public final class Der {
 
         private static void require(boolean fits) throws IOException {
             if (!fits) {
-                throw new IOException("a DER field is truncated");
+                throw new IOException("malformed key: a DER field is truncated");
             }
         }
     }

@@ -23,7 +23,7 @@ public enum CommandForm {
                             case BARE ->
                                 "without sessions: to add them, use SessionStateMachine.addedInVersion";
                             case SESSIONS ->
-                                "with sessions from its start: keep using a SessionStateMachine, without"
+                                "with client sessions since the group was created: keep using a SessionStateMachine, without"
                                         + " addedInVersion. If another state machine wraps it, the wrapper must"
                                         + " delegate isPersistent";
                             case ADDED_SESSIONS ->

@@ -42,7 +42,8 @@ public final class ConfChangeEntries {
     public static ConfChange open(Entry entry) {
         return ConfChangeCodec.decode(entry.type(), entry.data())
                 .orElseThrow(() -> new InvariantViolation(
-                        "cannot decode the committed membership change in entry " + entry.id()));
+                        "corrupt Raft log: cannot decode the committed membership change in entry "
+                                + entry.id()));
     }
 
     private static ConfChange withContext(ConfChange change, Bytes context) {
