@@ -146,7 +146,7 @@ class DoctorAccessTest {
                     "warning certificates the certificate CN=m1,O=test that m1 presents to clients expires at");
 
             Files.writeString(files.keyFile(), "half a key");
-            await(doctor, "have changed and cannot be loaded",
+            await(doctor, "have changed and are no good",
                     "the certificate CN=m1,O=test that m1 presents");
 
             PeerTls renewed = authority.mutual("renewed", "127.0.0.1");

@@ -44,6 +44,13 @@ class DoctorCommandTest {
     }
 
     @Test
+    void aMissingJwtKeyIsAProblem() throws IOException {
+        assertThat(
+                problems(doctorServer("--auth-token=jwt,sign-method=RS256,priv-key=missing.pem")))
+                .singleElement().asString().contains("--auth-token", "missing.pem");
+    }
+
+    @Test
     void aSoundMachinePassesAndKeepsNoFile() throws IOException {
         Program.Result result = doctorServer();
         assertThat(problems(result)).isEmpty();

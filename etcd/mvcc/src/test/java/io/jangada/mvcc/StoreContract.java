@@ -346,7 +346,7 @@ public abstract class StoreContract {
             later[7]++;
             assertThatThrownBy(() -> store.restore(new ByteArrayInputStream(later)))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("has version 3, but this program reads version 2");
+                    .hasMessageContaining("has format version 3, but this program reads version 2");
             assertThat(store.get(bytes("a"))).isPresent();
         }
     }

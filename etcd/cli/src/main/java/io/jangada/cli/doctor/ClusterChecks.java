@@ -162,7 +162,7 @@ public record ClusterChecks(Survey survey) {
         Map<String, Silent> unlisted = new TreeMap<>(survey.silent());
         survey.members().forEach(member -> member.getClientURLsList().forEach(unlisted::remove));
         return unlisted.values().stream().map(one -> Finding.warning("members",
-                "an endpoint that is not in the member list does not respond: " + one.why(),
+                "an endpoint that is not in the member list does not answer: " + one.why(),
                 "Correct --endpoints. If a former member ran at that address, make sure that it has stopped."))
                 .toList();
     }
@@ -190,7 +190,7 @@ public record ClusterChecks(Survey survey) {
                             name + " has not published its name and client URLs, so doctor cannot contact it",
                             "Start the member, and do not delete its data directory.");
         }
-        return Finding.warning("members", name + " does not respond: " + why,
+        return Finding.warning("members", name + " does not answer: " + why,
                 "Start the member, or check its log. If it fails to start, run jangada doctor server FLAGS on its machine. "
                         + (isSpare
                                 ? "If its disk is lost, start it with an empty data directory."

@@ -44,7 +44,7 @@ record DiskChecks(ServerConfig config) {
             for (Path directory : List.of(data, log)) {
                 if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
                     return List.of(Finding.problem("directory",
-                            directory + " is not a directory, or is not writable by this user",
+                            directory + " is not a directory that this user may write to",
                             "Create the directory, and give ownership to the user that runs the member."));
                 }
             }

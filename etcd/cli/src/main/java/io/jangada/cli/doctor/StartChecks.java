@@ -3,6 +3,8 @@ package io.jangada.cli.doctor;
 
 import io.jangada.server.Preflight;
 import io.jangada.server.StartException;
+import io.jangada.server.auth.JwtTokens;
+import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
@@ -41,6 +43,9 @@ public final class StartChecks {
             StartChecks checks = new StartChecks(ServerFlags.config(flags), clock);
             var unusedOptions = ServerOptions.of(flags);
             var unusedTracing = TracingConfig.of(flags);
+            if (checks.config.auth().token() instanceof AuthConfig.Jwt jwt) {
+                var unusedTokens = JwtTokens.open(jwt, clock);
+            }
             checks.flags(flags);
             return checks.machine(flags.bool("force-new-cluster"));
         } catch (ConfigException invalid) {
@@ -59,7 +64,7 @@ public final class StartChecks {
         found.addAll(Findings.or(notes.stream()
                 .filter(note -> !note.startsWith(FlagValues.USING_FILE))
                 .map(note -> Finding.warning("flags", note, "Correct the setting, or remove it."))
-                .toList(), Finding.ok("flags", "all flags are valid")));
+                .toList(), Finding.ok("flags", "no invalid flag found")));
     }
 
     private Findings machine(boolean forces) {
@@ -118,9 +123,8 @@ public final class StartChecks {
                 ? Finding.ok("open files",
                         "the open file limit is high enough for " + connectionsMax + " clients")
                 : Finding.warning("open files",
-                        "the open file limit allows only " + connectionsPossible
-                                + " clients, but --max-client-connections is "
-                                + connectionsMax,
+                        "too few open files: the limit allows " + connectionsPossible
+                                + " clients, not " + connectionsMax + " (--max-client-connections)",
                         "Raise the limit (ulimit -n, or LimitNOFILE in the systemd unit), or lower"
                                 + " --max-client-connections.");
     }

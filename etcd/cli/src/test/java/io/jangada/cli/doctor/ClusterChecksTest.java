@@ -61,7 +61,7 @@ class ClusterChecksTest {
 
     @Test
     void aSilentMemberIsAWarningAndALostQuorumAProblem() {
-        assertThat(faults(List.of(), "")).containsExactly("WARNING m3 does not respond: refused");
+        assertThat(faults(List.of(), "")).containsExactly("WARNING m3 does not answer: refused");
         assertThat(faults(List.of(), "timeout"))
                 .contains("PROBLEM a linearizable read failed: timeout");
     }

@@ -237,7 +237,7 @@ public final class Passwords implements AutoCloseable {
                     task.run();
                 } catch (Throwable unexpected) {
                     LOGGER.warn(
-                            "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+                            "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
                             unexpected);
                     failed.run();
                 }

@@ -89,7 +89,9 @@ public final class SnapshotFile implements AutoCloseable {
         if (!hasDigest) {
             throw new SnapshotRefusedException(path
                     + " has no SHA-256 at its end: it is either a truncated"
-                    + " snapshot or a copy of a database file. To restore a copied database, use --skip-hash-check");
+                    + " snapshot or a copy of a database file. A copied database may be missing the latest writes,"
+                    + " which are only in etcd's WAL, so keep etcd's data directory. To restore the copy anyway,"
+                    + " run snapshot restore with --skip-hash-check");
         }
         ByteBuffer expected = ByteBuffer.allocate(DIGEST_BYTES);
         read(bytes, expected);

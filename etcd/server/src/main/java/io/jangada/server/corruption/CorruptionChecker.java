@@ -248,7 +248,7 @@ public final class CorruptionChecker {
 
     private static String hint(long member) {
         String cause = member == 0
-                ? "no majority has the same hash, so the alarm names no member; "
+                ? "the alarm names no member, as when no majority has the same hash; "
                 : "";
         return cause + "all writes fail: see docs/server/durability.md#members-whose-data-differs";
     }

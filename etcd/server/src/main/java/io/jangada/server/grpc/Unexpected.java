@@ -22,7 +22,7 @@ final class Unexpected {
                 work.run();
             } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
                 LOGGER.warn(
-                        "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+                        "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
                         unexpected);
                 answerInternal(out);
             }

@@ -19,7 +19,8 @@ public final class Invariant {
     public static void check(boolean holds, String rule, long first, long second) {
         if (!holds) {
             throw new InvariantViolation(rule.contains("%s")
-                    ? rule.formatted(first, second)
+                    ? rule.replaceFirst("%s", Long.toString(first))
+                            .replaceFirst("%s", Long.toString(second))
                     : rule + ": " + first + ", " + second);
         }
     }

@@ -173,7 +173,7 @@ public final class Diagnosis implements GroupPart {
                     recovery.firstEntries().explainOtherList().orElse(
                             status.isMajority(voter -> !missing.contains(voter))
                                     ? "the member knows no leader, although it can reach a majority of the voters;"
-                                            + " an election may be in progress"
+                                            + " if this persists, check each member's problems"
                                     : "no majority: the voters " + Comparisons.hex(missing)
                                             + " are unreachable, stopped, or unable to vote")));
         } else {

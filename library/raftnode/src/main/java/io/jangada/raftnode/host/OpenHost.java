@@ -339,8 +339,8 @@ public final class OpenHost {
             return;
         }
         LOGGER.log(Level.ERROR,
-                "a loop failed, the member stops hint=\"an internal thread threw an unexpected exception. The data"
-                        + " is intact; restart the member, and report the stack trace\"",
+                "a loop failed, the member stops hint=\"an internal thread threw an unexpected exception. Keep the"
+                        + " data directory, restart the member, and report the stack trace\"",
                 cause);
         groups.postToAll(new GroupEvent.Stop(cause));
     }

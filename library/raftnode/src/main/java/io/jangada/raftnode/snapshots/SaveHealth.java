@@ -210,7 +210,7 @@ final class SaveHealth {
         }
         Optional.ofNullable(flaw).ifPresent(saveFailed);
         Optional.ofNullable(failure)
-                .map(failed -> "the state machine's state could not be saved, so the log grows until a retry succeeds: "
+                .map(failed -> "the state machine's state could not be saved, so the log grows until a save succeeds: "
                         + failed.getMessage())
                 .ifPresent(saveFailed);
         if (hangs) {

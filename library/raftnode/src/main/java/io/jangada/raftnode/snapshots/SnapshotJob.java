@@ -97,8 +97,7 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
     private void log(Exception failure) {
         boolean isStopped = group.isStopped() || failure instanceof InterruptedIOException;
         Level level = isStopped ? Level.DEBUG : group.level(Level.WARNING, "snapshot not written");
-        String text = "snapshot not written" + (isStopped ? "" : ", will retry") + " group="
-                + group.id();
+        String text = "snapshot not written group=" + group.id();
         if (failure.getCause() instanceof BadSaveException refusal) { // Its stack says nothing about the application.
             LOGGER.log(level, text + " reason=\"" + refusal.getMessage() + "\"");
         } else {

@@ -31,7 +31,7 @@ final class BackupRunCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DEST", description = DestinationOptions.DEST)
     private String dest = "";
 
-    @Option(names = "--max-lag", paramLabel = "DURATION", defaultValue = "10s", description = "Maximum time before a write is stored in the backup (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--max-lag", paramLabel = "DURATION", defaultValue = "10s", description = "Maximum time before a write is stored in the backup, while the cluster and DEST are available (default: ${DEFAULT-VALUE}).")
     private String lagMax = "";
 
     @Option(names = "--snapshot-interval", paramLabel = "DURATION", defaultValue = "6h", description = "Interval between full snapshots (default: ${DEFAULT-VALUE}).")

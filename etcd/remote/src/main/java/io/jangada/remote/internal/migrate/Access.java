@@ -135,7 +135,8 @@ record Access(Move move) {
         if (standing.isFilling()) {
             throw CommandFailure.error(
                     "cannot enable writes on the target, because it has received only part of the source's"
-                            + " snapshot. If the source is still available, keep using it");
+                            + " snapshot. If the source is still available, keep using it. If it is lost, you need"
+                            + " a backup of it");
         }
     }
 

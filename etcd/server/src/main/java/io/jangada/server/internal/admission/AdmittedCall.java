@@ -78,7 +78,8 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     }
 
     private void failed(Throwable unexpected) {
-        LOGGER.warn("request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+        LOGGER.warn(
+                "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
                 unexpected);
         end(Status.UNKNOWN.withCause(unexpected));
     }

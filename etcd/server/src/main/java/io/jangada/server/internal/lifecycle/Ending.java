@@ -97,7 +97,9 @@ final class Ending {
         }
         if (begins(State.FAILED)) {
             LOGGER.error(
-                    "member stopped by an unexpected failure hint=\"restart the member, and report this stack trace as a bug\"",
+                    "member stopped by an unexpected failure hint=\"keep the data directory. If the error shows"
+                            + " corrupt data, check the disk, and see docs/server/durability.md. Otherwise restart"
+                            + " the member, and report the stack trace as a bug\"",
                     failure);
             end(failure);
         } else {

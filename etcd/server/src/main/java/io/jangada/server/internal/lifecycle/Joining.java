@@ -108,7 +108,7 @@ final class Joining {
             if (isLastRound) {
                 throw new StartException("cannot join:" + failures
                         + " check that the other members are reachable,"
-                        + " and that etcdctl member add was run with this member's peer URLs");
+                        + " and that the cluster's member list has this member's peer URLs");
             }
             pause();
         }

@@ -41,7 +41,7 @@ record RequestLoop(EventLoop loop) implements EventLoop {
                 task.run();
             } catch (RuntimeException unexpected) {
                 LOGGER.warn(
-                        "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+                        "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
                         unexpected);
             }
         };

@@ -77,7 +77,7 @@ final class JsonParts {
         }, 1, TimeUnit.NANOSECONDS).addListener(done -> {
             if (!done.isSuccess() && !done.isCancelled()) {
                 LOGGER.warn(
-                        "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+                        "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
                         done.cause());
                 call.reset();
             }

@@ -144,7 +144,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
             fail(refused.getStatus());
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
             LOGGER.warn(
-                    "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+                    "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
                     unexpected);
             fail(Status.UNKNOWN
                     .withDescription("request failed unexpectedly: see the member's log"));
@@ -214,7 +214,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
             lastEvent.run();
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
             LOGGER.warn(
-                    "request failed unexpectedly hint=\"please report this stack trace as a bug\"",
+                    "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
                     unexpected);
         }
     }

@@ -97,7 +97,8 @@ public final class EtcdRollback {
         if (!disk.exists(etcd)) {
             throw new StartException(
                     "cannot roll back, because etcd's original data is not in " + etcd
-                            + ": save a snapshot, and restore it with etcdutl");
+                            + ": save a snapshot, and restore it with etcdutl. For etcd 3.4 to 3.6, save it with"
+                            + " --for-older-etcd");
         }
         places.requireEtcdLog(etcd);
         requireOwn(etcd, memberId);

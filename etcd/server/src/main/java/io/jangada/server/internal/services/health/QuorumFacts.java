@@ -123,7 +123,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                     "Do not delete any data directory. Check which volume each member has mounted, and restart the"
                             + " affected members with their original data directories."));
             case LEFT_BEHIND -> Optional.of(Finding.problem(Check.VOTE,
-                    name + " runs as a single-member cluster, although the cluster has other members: it started"
+                    name + " votes alone, as a single-member cluster, although the cluster has other members: it started"
                             + " with an empty or outdated data directory",
                     "Start the other members. If they form a majority, this member rejoins them automatically, and"
                             + " loses the writes that it accepted on its own. "

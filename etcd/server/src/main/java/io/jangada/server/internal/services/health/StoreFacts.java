@@ -80,8 +80,9 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
         }
         if (alarm.getMemberID() == NO_MEMBER) {
             return Finding.problem(Check.ALARMS,
-                    fact + ": the members' data differs, and no majority has the same data",
-                    "The corruption check cannot tell which member is correct. Keep all data directories, and restore a backup.");
+                    fact + ": the alarm names no member, and the cluster refuses writes",
+                    "If you raised this alarm yourself, run jangada alarm disarm. Otherwise a corruption check"
+                            + " found no majority with the same data: keep all data directories, and restore a backup.");
         }
         return Finding.problem(Check.ALARMS,
                 fact + ": its data differs from the other members' data",

@@ -21,7 +21,7 @@ record TlsFacts(String side, List<KnownCertificate> certificates, String refusal
         if (!refusal.isEmpty()) {
             found.add(Finding.warning(Check.CERTIFICATES,
                     "the TLS files of " + name + " for " + side
-                            + " have changed and cannot be loaded: "
+                            + " have changed and are no good, so the member cannot load them: "
                             + refusal,
                     "Fix the files before the next restart, which would fail. Until then, the member keeps using"
                             + " the certificates that it loaded earlier."));

@@ -84,7 +84,7 @@ class FactsTest {
         "ASKS | warning vote: m1 does not vote until a majority",
         "LOST_DATA | warning vote: m1 has lost data",
         "STRAY | problem vote: m1 does not vote: its log may have diverged",
-        "LEFT_BEHIND | problem vote: m1 runs as a single-member cluster"})
+        "LEFT_BEHIND | problem vote: m1 votes alone, as a single-member cluster"})
     void memberSaysWhyItDoesNotVote(Vote vote, String begin) {
         member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 0, vote, Split.NONE);
         assertThat(found()).singleElement().asString().startsWith(begin);
@@ -242,7 +242,7 @@ class FactsTest {
                 Observed.NAMES);
 
         assertThat(found()).containsExactly(
-                "problem alarms: CORRUPT on the cluster: the members' data differs, and no majority has the same data",
+                "problem alarms: CORRUPT on the cluster: the alarm names no member, and the cluster refuses writes",
                 "problem alarms: NOSPACE on the cluster: the cluster refuses writes",
                 "warning alarms: an alarm of the unknown type 7 is raised on the cluster");
     }
