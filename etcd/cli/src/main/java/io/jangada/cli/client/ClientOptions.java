@@ -30,7 +30,7 @@ public final class ClientOptions {
     @Option(names = "--endpoints", split = ",", paramLabel = "[https://]HOST:PORT", defaultValue = DEFAULT_ENDPOINT, hidden = true, description = "Comma-separated member endpoints (default: ${DEFAULT-VALUE}).")
     private List<String> endpoints = List.of();
 
-    @Option(names = "--dial-timeout", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "Connection timeout per endpoint, if there are several; 0 uses --command-timeout (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--dial-timeout", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, hidden = true, description = "Timeout for connecting to each endpoint when you list several endpoints; 0 means the value of --command-timeout (default: ${DEFAULT-VALUE}).")
     private Duration dialTimeout = Duration.ofSeconds(2);
 
     @Option(names = "--command-timeout", paramLabel = "DURATION", defaultValue = "5s", converter = GoDurationConverter.class, hidden = true, description = "Request timeout (default: ${DEFAULT-VALUE}).")

@@ -16,7 +16,7 @@ public final class Destination {
     @Option(names = "--dest-cert", paramLabel = "FILE", description = "Client certificate for the destination (PEM).")
     private String certificate = "";
 
-    @Option(names = "--dest-key", paramLabel = "FILE", description = "The certificate's private key (PEM).")
+    @Option(names = "--dest-key", paramLabel = "FILE", description = "Private key for --dest-cert (PEM).")
     private String key = "";
 
     @Option(names = "--dest-insecure-transport", arity = "0..1", fallbackValue = "true", defaultValue = "true", paramLabel = "BOOL", description = "Use plaintext unless the destination's endpoint or another flag requires TLS (default: ${DEFAULT-VALUE}).")

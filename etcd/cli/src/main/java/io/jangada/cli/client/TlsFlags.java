@@ -13,7 +13,7 @@ final class TlsFlags {
     @Option(names = "--cert", paramLabel = "FILE", hidden = true, description = "Client certificate for mTLS (PEM).")
     private String certificate = "";
 
-    @Option(names = "--key", paramLabel = "FILE", hidden = true, description = "The certificate's private key (PEM).")
+    @Option(names = "--key", paramLabel = "FILE", hidden = true, description = "Private key for --cert (PEM).")
     private String key = "";
 
     @Option(names = "--insecure-skip-tls-verify", fallbackValue = "true", hidden = true, description = "Skip certificate verification. For tests only.")

@@ -57,7 +57,8 @@ public final class MigrateCommand implements Callable<Integer> {
             Files.newInputStream(Path.of(dataDir, "member", "identity")).close();
         } catch (IOException unreadable) {
             throw CommandFailure.error(FileErrors.denial(unreadable, Path.of(dataDir))
-                    .orElse("there is no member in " + dataDir + ": check --data-dir"));
+                    .orElse("there is no member in " + dataDir
+                            + ": check that --data-dir names a Jangada data directory"));
         }
         if (!target.equals(Versions.API)) {
             throw CommandFailure

@@ -35,7 +35,7 @@ public final class TopCommand implements Callable<Integer> {
     @Mixin
     private EndpointChoice choice = new EndpointChoice();
 
-    @Option(names = "--sort", paramLabel = "FIGURE", description = "Column to sort by: requests, in, out, memory, waited or refused. The default, load, sorts by memory plus traffic.")
+    @Option(names = "--sort", paramLabel = "FIGURE", description = "Column to sort by: requests, in, out, memory, waited or refused. The default is load, which means memory plus traffic.")
     private String order = "load";
 
     @Override

@@ -368,7 +368,8 @@ public record ClusterChecks(Survey survey) {
         return names.isEmpty()
                 ? List.of()
                 : List.of(Finding.ok("scope",
-                        "disks, peers, pauses and certificates of " + String.join(", ", names)
+                        "the disks, peer connections, process pauses and certificates of "
+                                + String.join(", ", names)
                                 + " were not checked, because no health report was received (etcd and early"
                                 + " Jangada releases do not send one)"));
     }

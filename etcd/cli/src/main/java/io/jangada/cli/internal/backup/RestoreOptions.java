@@ -97,7 +97,8 @@ public final class RestoreOptions {
                                 + " instead. If that other"
                                 + " cluster is permanently"
                                 + " lost, start the restored members, and enable writes with:"
-                                + " jangada migrate switch --without-source --endpoints LOST --dest-endpoints RESTORED");
+                                + " jangada migrate switch --without-source --endpoints LOST --dest-endpoints"
+                                + " RESTORED (replace LOST and RESTORED with the endpoints of the two clusters)");
             }
         }
     }

@@ -43,7 +43,7 @@ final class UntilSignal {
 
     private Optional<String> awaitProblem() {
         if (!hasLastRound.completeOnTimeout(false, STOP_SECONDS_MAX, TimeUnit.SECONDS).join()) {
-            return Optional.of("stopped, but could not store the latest revisions");
+            return Optional.of("stopped, but could not store the latest revisions in the backup");
         }
         long chain = backup.status().lastSegment().getChain();
         return backup.status().restorable().getChain() == chain

@@ -99,8 +99,8 @@ final class FoundingRules {
         for (Release.Claim claim : claims) {
             if (claim.ordinal() >= replicas) {
                 return new Wait("volume " + claim.ordinal() + " has no pod, and may hold data:"
-                        + " raise the chart value 'members' with helm upgrade, or delete the volume's claim to"
-                        + " give up that data");
+                        + " raise the chart value 'members' with helm upgrade, or delete the volume's claim if you"
+                        + " accept losing that data");
             }
             if (claim.isTerminating()) {
                 return new Wait("the volume claim of pod " + claim.ordinal()
@@ -152,7 +152,8 @@ final class FoundingRules {
                 Optional.of("runs an earlier version, and may hold data");
             case PodReport.Member(var view) when view.hasEntries() -> Optional.of("holds data");
             case PodReport.Member(var view) -> unlessProposed(view.cluster(),
-                    "belongs to a cluster that was bootstrapped with a different set of volumes, and has not seen a leader yet");
+                    "belongs to a cluster that was bootstrapped with a different set of volumes; that pod has not"
+                            + " seen a leader yet");
             case PodReport.Empty empty ->
                 unlessProposed(empty.proposal(), "has not agreed to bootstrap this cluster yet");
         };

@@ -128,7 +128,8 @@ public final class PodStart {
             rules.see(replicas, unused.isEmpty() ? objects.claims() : List.of());
         } catch (IOException failed) {
             port.explain(
-                    "cannot ask the Kubernetes API which volumes exist: " + failed.getMessage());
+                    "cannot ask the Kubernetes API which volumes exist, and will retry: "
+                            + failed.getMessage());
             return Optional.empty();
         }
         port.propose(rules.proposal());

@@ -43,7 +43,8 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
         }
         if (release.replicas() != wanted) {
             return new Step.Wait(
-                    "the StatefulSet has " + release.replicas() + " replicas, but the chart has "
+                    "the StatefulSet has " + release.replicas()
+                            + " replicas, but the Helm chart specifies "
                             + wanted + " members");
         }
         if (!release.isFounded() && release.readyCount() > 0) {
@@ -144,8 +145,8 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
 
     private String explain(int ordinal) {
         if (isLosingVolume(ordinal)) {
-            return ": its claim is being deleted. If a majority of the members keep their volumes, delete the pod"
-                    + " too. Otherwise save a snapshot first, because deleting the pod deletes its data";
+            return ": its claim is being deleted. Deleting the pod will delete the pod's data. If a majority of"
+                    + " the members keep their volumes, delete the pod too. Otherwise save a snapshot first";
         }
         PodReport report = release.pod(ordinal).map(Release.Pod::report)
                 .orElse(new PodReport.Silent("it does not exist"));

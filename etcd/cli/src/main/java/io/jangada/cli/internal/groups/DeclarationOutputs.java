@@ -13,8 +13,8 @@ final class DeclarationOutputs {
         output.note("Hosts " + hex(plan.hosts()) + " have no evidence that group " + group
                 + " ever had a leader. If a host is missing from this list, add it to --hosts.");
         output.note("Members " + hex(plan.waiting())
-                + " would start to vote, although their hosts have lost data in the past. If the lost disks held"
-                + " writes of this group, the group would start again without those writes.");
+                + " would start to vote, although their hosts have lost data in the past. If the lost data"
+                + " included writes to this group, the group would start over without those writes.");
         output.note(
                 "Nothing has changed yet. If you are certain that the group has never run, run the command again with --confirm "
                         + plan.id());

@@ -159,7 +159,7 @@ public final class GroupsCommand {
                 admin -> RecoveryOutputs.recovered(group, confirmed, admin.recover(group, plan)));
     }
 
-    @Command(name = "declare-new", description = "Let a newly created group elect its first leader when its members refuse to vote because their hosts once lost data (the lost-data problem). Checks that the group is not known to have run on any host, and prints a plan. Executes the plan only with --confirm.", mixinStandardHelpOptions = true)
+    @Command(name = "declare-new", description = "Allow a new group to elect its first leader. Use this if the members refuse to vote because their hosts once lost data (reported as lost-data). The command checks that no host has a record of the group running, and prints a plan. Pass --confirm to execute the plan.", mixinStandardHelpOptions = true)
     int declareNew(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
             @Option(names = "--confirm", paramLabel = "PLAN", description = "Confirm that the group has never run, and execute the plan with this ID.") @Nullable String plan)

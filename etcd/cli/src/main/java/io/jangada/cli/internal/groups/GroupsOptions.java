@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 
 /** The flags that all commands of {@code jangada groups} have. */
 final class GroupsOptions {
-    @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "ClientService addresses of one or more hosts. The command discovers the other hosts.")
+    @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "Addresses where one or more of the application's hosts accept clients (ClientService). The command discovers the other hosts.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(names = "--cluster-id", paramLabel = "ID", description = "Hexadecimal cluster ID.")
@@ -34,7 +34,7 @@ final class GroupsOptions {
     @Option(names = "--cert", paramLabel = "FILE", description = "Use mTLS with this client certificate.")
     private @Nullable Path certificate;
 
-    @Option(names = "--key", paramLabel = "FILE", description = "The certificate's private key.")
+    @Option(names = "--key", paramLabel = "FILE", description = "Private key for --cert.")
     private @Nullable Path key;
 
     @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "Timeout, including retries (default: ${DEFAULT-VALUE}).")

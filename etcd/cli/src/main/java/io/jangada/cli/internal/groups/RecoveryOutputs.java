@@ -22,16 +22,16 @@ final class RecoveryOutputs {
                 + " would continue as the only member, with all writes up to index "
                 + plan.last().index() + " of its log.");
         if (!missing.isEmpty()) {
-            output.note("You would lose all other writes that the missing members " + missing
-                    + " have acknowledged. If they may return, wait for them.");
+            output.note("You would lose any other writes that the missing members " + missing
+                    + " have acknowledged. If those members might come back, wait for them.");
         }
         output.note(
                 "Nothing has changed yet, and you cannot undo a recovery. To recover, run the command again with --confirm "
                         + plan.id());
         if (!plan.abandonedGenerations().isEmpty()) {
             output.warn(
-                    "this group has been recovered before. This plan loses all writes that were made after the"
-                            + " earlier recoveries with these generation numbers: "
+                    "this group has been recovered before. Each recovery starts a new, numbered generation of the"
+                            + " group. This plan loses all writes made in these generations: "
                             + plan.abandonedGenerations());
         }
         plan.missing().stream().filter(survey.hosts()::containsKey)

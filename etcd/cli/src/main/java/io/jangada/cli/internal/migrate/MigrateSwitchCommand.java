@@ -33,7 +33,7 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
     @Option(names = "--without-source", description = "Fail over from a permanently lost source. You lose the writes that the target has not received.")
     private boolean isSourceLost;
 
-    @Option(names = "--force", description = "Switch even if the clusters differ. Deletes no keys.")
+    @Option(names = "--force", description = "Switch to the target even if its data differs from the source's. No keys are deleted.")
     private boolean isForced;
 
     @Spec

@@ -44,7 +44,7 @@ public final class SpaceFindings {
         }
         return new Findings(findings.all().stream().map(one -> one.equals(full.get())
                 ? new Finding(one.level(), one.check(), one.fact() + figures,
-                        one.advice() + " jangada du shows what fills the quota.")
+                        one.advice() + " To see which keys use the space, run: jangada du")
                 : one).toList());
     }
 

@@ -152,7 +152,8 @@ public final class Backup {
         if (isNewcomer && mayWriterCloseGap(end)) {
             job.say("waiting: another \"backup run\" process is writing backup chain "
                     + end.last().header().getChain()
-                    + ". That process may still store revisions that the cluster has already compacted");
+                    + ". That process may be about to store revisions that this process cannot read, because the"
+                    + " cluster has compacted them");
             awaitStop(Calls.deadline(
                     new Takeover(end.last().header(), job.nowMillis(), job.settings()).patience()));
             return lastSegment();

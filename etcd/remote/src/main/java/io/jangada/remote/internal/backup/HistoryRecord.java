@@ -118,10 +118,9 @@ final class HistoryRecord {
                 : "all files, because no retention period is stored in DEST";
         return Optional
                 .of("keeping " + kept
-                        + ": a second \"backup run\" may be using DEST, so this process does not shorten"
-                        + " the retention period. To set the period, stop every \"backup run\" on DEST, and start"
-                        + " one with --keep. If a process was killed, or DEST is full, wait three minutes before"
-                        + " you start the new one");
+                        + ". This process does not shorten the retention period, because a second \"backup run\""
+                        + " may be using DEST. To set the period, stop every \"backup run\" on DEST, and start"
+                        + " one with --keep. Wait three minutes between these two steps if a process was killed or DEST is full");
     }
 
     private void notice(String line) {

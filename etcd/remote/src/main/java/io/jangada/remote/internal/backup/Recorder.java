@@ -265,8 +265,8 @@ final class Recorder implements AutoCloseable {
                 Segment next = segments.next();
                 if (!appender.matches(next)) {
                     job.say("warning: " + last().next()
-                            + " was written by a different process, and does not match this cluster's revisions;"
-                            + " checking again whether to continue this backup chain or start a new one");
+                            + " was written by a different process, and does not match this cluster's revisions."
+                            + " This command will check again whether to continue this backup chain or start a new one");
                     return false;
                 }
                 if (next.content().getObservation().hasUsers()) {
@@ -284,7 +284,7 @@ final class Recorder implements AutoCloseable {
     private void skipTo(Segment.Link link, Takeover rule) {
         if (!hasSeenWriter) {
             job.say("another command is already writing to chain " + link.header().getChain()
-                    + "; this command stands by, and takes over when the other one stops");
+                    + " of this backup; this command stands by, and takes over when the other one stops");
         }
         hasSeenWriter = true;
         job.history().stoodBy();
@@ -322,7 +322,7 @@ final class Recorder implements AutoCloseable {
 
     private State takeOver() {
         job.say("taking over chain " + last().header().getChain() + " at revision "
-                + last().header().getRevision());
+                + last().header().getRevision() + ": this process now writes the backup");
         takeover = null;
         hasSeenWriter = false;
         writersUsers = null;

@@ -132,12 +132,12 @@ final class Retention {
             job.say(loss.text());
         }
         promises.inventory().unreadable().forEach(
-                (chain, reason) -> job.say("keeping chain " + chain + ", because " + reason));
+                (chain, reason) -> job
+                        .say("keeping backup chain " + chain + ", because " + reason));
         expiry.periodsMillis(keepMillis).forEach((chain, millis) -> {
             if (keepMillis > 0 && millis > keepMillis) {
-                job.say("keeping chain " + chain + " for " + Coverage.periodText(millis)
-                        + " (the retention period stored in that chain), because the chain may be the backup of a"
-                        + " different cluster");
+                job.say("keeping backup chain " + chain + " for " + Coverage.periodText(millis)
+                        + " (its own retention period), because it may belong to a different cluster");
             }
         });
     }
@@ -152,10 +152,10 @@ final class Retention {
     void freeSpace(BackupHeader last) throws IOException {
         plan(last);
         if (expired.isEmpty()) {
-            job.say("cannot free space in DEST, because no backup file has expired. If DEST is full, add space, or"
-                    + " keep less history: wait three minutes, and restart this command with a shorter --keep."
-                    + " Files expire only if --keep plus"
-                    + " --snapshot-interval is less than the time span that \"backup list\" shows. --keep does not"
+            job.say("cannot free space in DEST, because no backup file has expired. If DEST is full, add space. To"
+                    + " keep less history instead, wait three minutes, and restart this command with a shorter --keep."
+                    + " Files expire only once the history in \"backup list\" is longer than --keep plus"
+                    + " --snapshot-interval. --keep does not"
                     + " apply to backup chains that may be from a different cluster; copy those elsewhere, and then remove them");
         }
         if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {
@@ -189,6 +189,7 @@ final class Retention {
         // A batch can fail in part. A chain's last segment must go last, because it shows whose files are left.
         job.files().destination().deleteAll(names.subList(0, names.size() - 1));
         job.files().destination().delete(names.getLast());
-        job.say("deleted the old files of chain " + chain + ": " + names.size() + " in total");
+        job.say("deleted the old files of backup chain " + chain + ": " + names.size()
+                + " in total");
     }
 }

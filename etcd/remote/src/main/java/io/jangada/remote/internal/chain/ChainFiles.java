@@ -144,7 +144,7 @@ public record ChainFiles(Destination destination, Progress progress) {
             unpackSnapshot(whole, OutputStream.nullOutputStream());
             if (!store(ofManifest, Packing.pack(whole))) {
                 throw new DamagedFileException(ofManifest,
-                        "had different content when it was read back after writing");
+                        "had different content when it was read back after writing; check the backup storage");
             }
         } catch (IOException unproven) {
             // Or each retry would leave a snapshot. Once it has a manifest, another command may rely on it.

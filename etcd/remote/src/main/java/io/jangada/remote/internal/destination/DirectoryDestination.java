@@ -142,7 +142,8 @@ public final class DirectoryDestination implements Destination {
             publish(part, file);
         } catch (NoSuchFileException deleted) {
             throw new IOException(
-                    "another process has deleted " + deleted.getFile() + " during the write",
+                    "another process has deleted " + deleted.getFile()
+                            + " while this command was writing a backup file",
                     deleted);
         } finally {
             Files.deleteIfExists(part);

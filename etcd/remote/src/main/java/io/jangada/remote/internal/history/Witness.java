@@ -50,7 +50,8 @@ public final class Witness {
         }
         if (end.get() != revision) {
             return notCompared(chain,
-                    "the backup chain ends at revision " + end.get() + ", but the cluster was read"
+                    "a comparison needs both at the same revision. The backup chain ends at revision "
+                            + end.get() + ", but the cluster was read"
                             + " at revision " + revision);
         }
         return compare(chain);

@@ -29,8 +29,8 @@ record Access(Move move) {
                 .getRecord();
         if (record.getSource() != (move.target().isJangada() ? move.source().clusterId() : 0)) {
             throw Calls.notYet(
-                    "another \"migrate switch\" process has just switched the clusters, so this command must check"
-                            + " both clusters again");
+                    "another \"migrate switch\" process has just switched the clusters, so this command"
+                            + " must check the state of both clusters again");
         }
         unfence(move.source(), fences);
         return record.getAttempt();
@@ -85,7 +85,7 @@ record Access(Move move) {
     void open(Side side, Standing standing) {
         requireFilled(standing);
         if (!side.isJangada() && standing.isFenced() && !Renewals.revive(side)) {
-            move.progress().say("some leases of the " + side.name()
+            move.progress().say("some leases on the " + side.name()
                     + " could not be renewed in time, and will now expire");
         }
         unfence(side, standing.fences());
@@ -117,8 +117,8 @@ record Access(Move move) {
             unfence(etcd, List.of(fence));
         } else {
             move.progress().say(
-                    "blocked writes on the target with a CORRUPT alarm, so that the target's leases do not expire before"
-                            + " this command runs again");
+                    "blocked writes on the target with a CORRUPT alarm. The alarm is deliberate: it ensures that"
+                            + " the target's leases do not expire before you run this command again");
         }
     }
 
@@ -134,9 +134,9 @@ record Access(Move move) {
     private static void requireFilled(Standing standing) {
         if (standing.isFilling()) {
             throw CommandFailure.error(
-                    "cannot enable writes on the target, because it has received only part of the source's"
-                            + " snapshot. If the source is still available, keep using it. If it is lost, you need"
-                            + " a backup of it");
+                    "cannot enable writes on the target, which has received only part of the source's"
+                            + " snapshot. If the source is still available, keep using it. If the source is lost,"
+                            + " you need a backup");
         }
     }
 

@@ -166,7 +166,7 @@ final class Attempt {
     /* Stops the source's writes. If the comparison fails, it reopens the source, and ends the command. */
     private void pause(long attempt, Consumer<Deadline> compare) {
         AlarmMember fence = Fences.of(move.target().clusterId(), attempt);
-        move.progress().say("stopping the writes of the source");
+        move.progress().say("stopping the writes on the source for the final comparison");
         Deadline end = Calls.deadline(pauseMax);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (Context.CancellableContext limited = Context.current().withDeadline(end, timer)) {
@@ -198,7 +198,7 @@ final class Attempt {
         if (!alarms.equals(List.of(fence)) || move.source().revision() != compared
                 || move.source().followed() != 0) {
             throw Calls.notYet(
-                    "a different process changed the source's alarms or state during the switch; check for a"
+                    "a different process changed the source's alarms, data or replication state during the switch. Check for a"
                             + " second \"migrate switch\", or a script that disarms alarms");
         }
     }

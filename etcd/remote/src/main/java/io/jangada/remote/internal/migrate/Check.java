@@ -38,7 +38,8 @@ public final class Check {
                 side.client().endpoints().stream()
                         .filter(one -> !side.answeringEndpoints().contains(one))
                         .forEach(one -> say("warning", "access",
-                                "no voting member of the " + side.name() + " responds at " + one));
+                                "no voting member of the " + side.name() + " responds at " + one
+                                        + "; check that endpoint"));
             }
             ok("access", "both clusters respond, and this command has root permissions on both");
         });
@@ -62,8 +63,10 @@ public final class Check {
         say(mayFollow ? "ok" : "problem", "state",
                 look.state().words() + ". " + look.state().meaning);
         if (mayFollow) {
-            ok("history", "the target is at revision " + look.target().revision() + " of "
-                    + look.source().revision());
+            ok("history",
+                    "the target is at revision " + look.target().revision()
+                            + ", and the source is at revision "
+                            + look.source().revision());
         } else {
             say("problem", look.state() == State.OWN_USERS ? "users" : "history", look.reason());
         }

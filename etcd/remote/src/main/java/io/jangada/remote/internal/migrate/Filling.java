@@ -157,7 +157,8 @@ final class Filling {
         batch.clear().setAfter(last);
         batchBytes = 0;
         move.progress()
-                .sometimes(() -> "filling the target: at revision " + revision(last) + ", "
+                .sometimes(() -> "filling the target from the snapshot: at revision "
+                        + revision(last) + ", "
                         + GoText.size(readBytes) + " of at most " + GoText.size(snapshot.bytes()));
     }
 

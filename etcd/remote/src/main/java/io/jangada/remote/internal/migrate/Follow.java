@@ -131,7 +131,7 @@ public final class Follow {
         }
         if (hasOpened && look.state() == State.READY) {
             throw new Diverged(
-                    "writes were enabled on the target while the source still accepts them too");
+                    "writes were enabled on the target, so both clusters now accept writes");
         }
         look = (look.state().ofFollow == Action.WAIT ? look : look.proved()).told();
         Action action = look.state().ofFollow;

@@ -67,8 +67,8 @@ final class Histories {
         long revision = behind.revision();
         long aheadRevision = ahead.revision();
         if (revision > aheadRevision) {
-            throw new Diverged("the " + behind.name() + " is at revision " + revision + ", and the "
-                    + ahead.name() + " only at " + aheadRevision);
+            throw new Diverged("the " + behind.name() + " is at revision " + revision + ", but the "
+                    + ahead.name() + " has reached only revision " + aheadRevision);
         }
         if (record.getHasCopiedUsers()
                 && behind.standby().getUsers().getRevision() > UserReader.revision(ahead)) {

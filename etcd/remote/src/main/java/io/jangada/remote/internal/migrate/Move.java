@@ -75,8 +75,8 @@ public record Move(Side source, Side target, UserReader sourceUsers, UserReader 
         }
         if (!source.isJangada() && !target.isJangada()) {
             throw CommandFailure
-                    .error("neither the source nor the target runs this release of Jangada, but a live migration"
-                            + " needs it on at least one side: check the endpoints");
+                    .error("neither the source nor the target runs this release of Jangada. For a live migration,"
+                            + " at least one of them must. Check the endpoints");
         }
     }
 

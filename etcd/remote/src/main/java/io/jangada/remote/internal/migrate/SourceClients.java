@@ -24,7 +24,7 @@ final class SourceClients {
                     + " (a running \"migrate follow\" counts as one). Point the clients at the target, and"
                     + " run this command again for a new count.");
         } else if (unknownCount == 0) {
-            progress.say("the source has no clients that renew leases or watch.");
+            progress.say("the source has no clients that are renewing leases or watching keys.");
         }
         if (unknownCount > 0) {
             progress.say(unknownCount

@@ -158,8 +158,8 @@ public final class Switch {
             Standing target = Standing.of(move.target());
             if (target.isFenced() && !target.record().hasSourceMembers()) {
                 throw CommandFailure.error(Look.describe(move.target(), Optional.of(target))
-                        + ", so a different cluster may be accepting the writes instead. Pass that cluster's"
-                        + " addresses in --endpoints, even if that cluster is lost");
+                        + ". A different cluster may have taken over the writes. Pass that cluster's addresses in"
+                        + " --endpoints, even if it no longer exists");
             }
             return target.record().getSourceMembers().getEndpointsList();
         });
@@ -206,8 +206,8 @@ public final class Switch {
         requireOpen(target, after);
         if (!target.isJangada() && EtcdGuard.lacksWriters(target)) {
             move.progress().say(
-                    "no role of the target can write, except root. If an earlier release of this command removed"
-                            + " the write permissions, grant them again.");
+                    "only the root role has write permission on the target. An earlier release of this command may"
+                            + " have removed the other roles' write permissions. If so, grant those permissions again.");
         }
         move.progress().say("the target is open for writes, at revision " + after.revision() + ". "
                 + (wasOpen

@@ -178,7 +178,8 @@ public final class Changes
             case PUT -> true;
             case DELETE -> false;
             case UNRECOGNIZED -> throw CommandFailure
-                    .error("the source has sent a watch event of the unknown type "
+                    .error("cannot continue: the source sent a watch event that is neither a put nor a delete, but"
+                            + " has the unknown type "
                             + event.getTypeValue());
         };
     }
@@ -330,7 +331,7 @@ public final class Changes
 
     NeedsSnapshot tooLarge() {
         return new NeedsSnapshot("the events after revision " + received()
-                + " exceed an eighth of this command's heap");
+                + " exceed an eighth of this command's heap, which is the size limit for one watch response");
     }
 
     @Override

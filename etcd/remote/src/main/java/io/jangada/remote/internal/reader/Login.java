@@ -40,8 +40,8 @@ record Login(String endpoint, OneConnection connection, Channel channel, StatusR
             throw CommandFailure.badConnection("at the " + place + ": " + refused.text()
                     + (!side.equals("target")
                             ? ""
-                            : ". Use --dest-user as long as the target's password differs from the source's. Omit"
-                                    + " it once \"migrate follow\" has copied the users"));
+                            : ". If the target's password differs from the source's, use --dest-user. Omit that"
+                                    + " flag once \"migrate follow\" has copied the users"));
         }
     }
 

@@ -81,7 +81,7 @@ public final class Retries {
             return get(patience, () -> work.apply(hasTried.getAndSet(true)));
         } catch (StatusRuntimeException failed) {
             throw CommandFailure
-                    .error("both clusters may refuse writes until you run this command again: "
+                    .error("both clusters may refuse writes until you run this command again. The command failed with: "
                             + Calls.text(failed));
         }
     }

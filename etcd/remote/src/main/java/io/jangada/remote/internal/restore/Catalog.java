@@ -49,13 +49,13 @@ public final class Catalog {
         List<Chain> all = files.chains();
         if (all.isEmpty()) {
             throw CommandFailure.error(files.destination()
-                    + " has no backup: it contains no backup files in a directory such as "
+                    + " has no backup: check the location. A backup keeps its files in subdirectories such as "
                     + FileName.folder(1));
         }
         if (only != 0) {
             throw CommandFailure.error(
                     files.destination() + " has no chain number " + only
-                            + "; the available chains are "
+                            + "; the available backup chains are "
                             + all.stream().map(Chain::number).toList());
         }
         return new Catalog(files, moments, all);
@@ -139,7 +139,8 @@ public final class Catalog {
         ChainChoice choice = ChainChoice.among(chains);
         if (choice.candidates(new Moment.Latest()).size() > 1) {
             files.progress().say(
-                    "warning: the backup may hold more than one history, so you must pass --chain to restore the latest state: "
+                    "warning: the backup may hold more than one history. To restore the latest state, you must"
+                            + " pass --chain. Reason: "
                             + String.join("; ", choice.doubts()));
         }
     }
@@ -175,7 +176,7 @@ public final class Catalog {
         Span.joined(coverage.spans())
                 .forEach(span -> lines.add("  restores: " + moments.text(span)));
         if (coverage.spans().isEmpty()) {
-            lines.add("  restores: nothing, because it has no complete snapshot");
+            lines.add("  restores: nothing, because this backup chain has no complete snapshot");
         }
         List<String> problems = coverage.chain().problems();
         problems.stream().limit(PROBLEMS_SHOWN_MAX)

@@ -88,8 +88,8 @@ final class ChainChoice {
     List<String> doubts() throws IOException {
         List<String> doubts = new ArrayList<>();
         if (!archived.isEmpty()) {
-            doubts.add("ignoring the backup chains up to chain " + archived.getLast().number()
-                    + ", because their files are in archive storage");
+            doubts.add("ignoring all backup chains up to chain " + archived.getLast().number()
+                    + ", because their files are in an archive storage class");
         }
         for (int i = 1; i < branches.size(); i++) {
             Chain first = branches.get(i).getFirst();
@@ -110,8 +110,8 @@ final class ChainChoice {
             if (older.last().isPresent() && Kinship.of(older, branch.get(i)) == Kinship.UNKNOWN) {
                 return Optional.of("assuming that chain " + branch.get(i).number()
                         + " continues chain " + older.number()
-                        + ", because release 0.5.0 did not record enough to verify that. If the newer chain is"
-                        + " from a test restore, use --chain "
+                        + " in this backup. Backups written by Jangada 0.5.0 do not have the information to verify"
+                        + " this. If the newer chain was recorded from a restored test cluster, use --chain "
                         + older.number());
             }
         }

@@ -112,8 +112,8 @@ final class Replay {
                     + " is ambiguous: the backup was not receiving changes from "
                     + moments.text(next.getEarliestMillis()) + " to "
                     + moments.text(next.getTimeMillis())
-                    + ", so the times of the revisions in that interval are unknown. Choose a different"
-                    + " time or a revision number: --at "
+                    + ". The revisions in that interval have no exact times. Choose a different time or a revision"
+                    + " number. For example, --at "
                     + revision
                     + " is the last revision known to be from before the requested time");
         }

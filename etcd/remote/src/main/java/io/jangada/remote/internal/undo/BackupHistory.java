@@ -153,11 +153,12 @@ final class BackupHistory {
         String chain = "backup chain " + coverage.chain().number();
         if (coverage.cluster() != cluster.clusterId()) {
             return Optional.of(chain + " is of cluster " + GoText.id(coverage.cluster())
-                    + ", but this command is connected to cluster "
+                    + " (it was recorded from that cluster), but this command is connected to cluster "
                     + GoText.id(cluster.clusterId()));
         }
         return doubts.computeIfAbsent(coverage.chain(), this::prove)
-                .map(doubt -> chain + " may have another history than this cluster: "
+                .map(doubt -> chain
+                        + " may have another history than this cluster (the same revisions may hold different data): "
                         + doubt.text());
     }
 

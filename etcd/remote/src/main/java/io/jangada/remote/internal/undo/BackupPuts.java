@@ -78,7 +78,7 @@ final class BackupPuts {
                 .filter(header -> header.getRevision() <= seenRevision)
                 .mapToLong(BackupHeader::getNumber).max().orElse(0);
         LongConsumer meter = files.progress()
-                .meter("reading the later writes in chain " + chain.number());
+                .meter("checking for later writes to the keys in backup chain " + chain.number());
         try (SegmentReader segments = chain
                 .read(chain.numbers(FileName.Kind.SEGMENT).tailSet(knownNumber, false))) {
             Segment.Link last = null;

@@ -102,7 +102,8 @@ final class ClusterHistory {
                 notes.accept("The list is incomplete: " + Calls.text(ended) + ".");
             }
             if (after > 1) {
-                notes.accept("The cluster's history was searched only after revision " + after
+                notes.accept("The search of the cluster's history covered only the revisions after "
+                        + after
                         + ". Older deletions can be listed only from a backup.");
             }
             if (!tellsProgress) {

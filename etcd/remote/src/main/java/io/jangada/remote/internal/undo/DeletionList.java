@@ -55,7 +55,7 @@ final class DeletionList {
             out.accept("To see older deletions, set --limit to more than " + countMax + ".");
         }
         if (awaitsNamespace) {
-            out.accept("Found no deletion of the Namespace itself.");
+            out.accept("No deletion of the Kubernetes Namespace object itself was found.");
         }
     }
 
@@ -67,7 +67,8 @@ final class DeletionList {
                     + Tally.keys(deletion.count()) + time + ": " + deletion.samples());
             out.accept((deletion.hasNamespace()
                     ? "  this deleted the Namespace; restore it"
-                    : "  undo it and all later ones") + " with: --at " + (deletion.revision() - 1)
+                    : "  undo this and all later deletions") + " with: --at "
+                    + (deletion.revision() - 1)
                     + flags);
         }
     }

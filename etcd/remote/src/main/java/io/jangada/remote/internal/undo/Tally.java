@@ -61,7 +61,8 @@ final class Tally {
         if (fate != Fate.PUT_BACK || count(fate) <= PUT_BACK_NAMED_MAX) {
             out.accept(line(fate, key));
         } else if (count(fate) == PUT_BACK_NAMED_MAX + 1) {
-            out.accept("  " + fate.words + ": more keys, which are counted below but not listed");
+            out.accept("  " + fate.words
+                    + ": (the remaining keys are not listed; see the totals below)");
         }
     }
 
@@ -112,7 +113,8 @@ final class Tally {
         String heading = problems.isEmpty() ? "" : "not all keys were restored: ";
         if (count(Fate.RACED) > 0) {
             problems.add("restored " + keys(count(Fate.RACED))
-                    + " that a client had just written and deleted. Delete those if they should stay deleted");
+                    + " that a client had written and deleted while this command was running. Delete each such key"
+                    + " again if you do not want it");
         }
         if (!problems.isEmpty()) {
             throw CommandFailure.error(heading + String.join("; ", problems));

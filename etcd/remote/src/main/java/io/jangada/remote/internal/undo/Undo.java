@@ -171,7 +171,8 @@ public final class Undo {
                     ? key.getModRevision()
                     : origin.terminatingSince()) - 1;
             out.accept("The namespace was terminating at revision " + origin.revision()
-                    + ". Going back to revision " + before + ".");
+                    + ". Going back to revision " + before
+                    + " to find its state before the deletion.");
             past.clear();
             return readBeforeTermination(selected, new Moment.AtRevision(before), past);
         }
@@ -179,7 +180,8 @@ public final class Undo {
             throw CommandFailure.error(
                     "nothing was written: the Namespace may be terminating at revision " + origin
                             .revision()
-                            + ". Its value, written at revision " + key.getModRevision()
+                            + ". This command cannot tell, because the Namespace object, written at revision "
+                            + key.getModRevision()
                             + ", is encrypted or in an unknown format",
                     List.of("When Kubernetes deletes a namespace, it writes the Namespace object once before it"
                             + " deletes the contents, and again later.",
@@ -215,7 +217,7 @@ public final class Undo {
         long revision = origin.revision();
         boolean isDeletion = origin.isDeletion() && namespace == null;
         String hint = "revision " + revision
-                + " is itself a deletion. To undo that deletion, use --at "
+                + " is itself a deletion, so the deleted keys no longer exist at that revision. To undo that deletion, use --at "
                 + (revision - 1);
         if (!hasChanges) {
             throw isDeletion
@@ -231,8 +233,9 @@ public final class Undo {
         if (namespace == null
                 && tally.count(Fate.PUT_BACK_OLDER) + tally.count(Fate.CREATED_AND_DELETED) > 0) {
             out.accept(
-                    "Note: some deleted keys had newer values than at this revision. To restore those values, run"
-                            + " the command without --at to list the deletions, and choose a revision from that list.");
+                    "Note: some keys were written after the point given by --at, and deleted later. To restore"
+                            + " their last values, run the command without --at, and choose a revision from the"
+                            + " list of deletions that it prints.");
         }
     }
 
@@ -273,9 +276,9 @@ public final class Undo {
                 .orElseThrow(() -> withChoices("the cluster has compacted revision " + revision
                         + (backup == null
                                 ? ": add --backup"
-                                : ", and the backup ends before it: wait for \"backup run\"")
-                        + ", or choose a revision from " + cluster.call(Side::compactRevision)
-                        + " on"));
+                                : ", and the backup does not have that revision yet. Wait for \"backup run\" to catch up")
+                        + ", or choose revision " + cluster.call(Side::compactRevision)
+                        + " or later"));
     }
 
     private CommandFailure withChoices(String problem) {

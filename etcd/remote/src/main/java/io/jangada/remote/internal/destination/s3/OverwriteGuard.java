@@ -130,7 +130,8 @@ final class OverwriteGuard {
     private void warn(String verb) {
         if (!hasWarned.getAndSet(true)) {
             notices.accept("the store " + verb
-                    + " conditional writes (If-None-Match); run only one \"backup run\" on "
+                    + " conditional writes (If-None-Match), so two processes could overwrite each other's files in"
+                    + " S3; run only one \"backup run\" on "
                     + listing.address());
         }
     }
