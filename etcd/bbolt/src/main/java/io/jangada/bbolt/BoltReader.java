@@ -178,8 +178,8 @@ public final class BoltReader {
     private Node load(long id) throws IOException {
         if (id < Format.FIRST_PAGE || id >= meta.pages()) {
             throw new BoltDamagedException(id,
-                    "the tree refers to this page, but valid page numbers are in ["
-                            + Format.FIRST_PAGE + ", " + meta.pages() + ")");
+                    "the tree refers to this page, but valid page numbers are " + Format.FIRST_PAGE
+                            + " to " + (meta.pages() - 1));
         }
         ByteBuffer page = Format.allocate(meta.pageBytes());
         read(id, id * meta.pageBytes(), page);
@@ -191,9 +191,10 @@ public final class BoltReader {
         long bytes = (overflow + 1) * meta.pageBytes();
         if (id + overflow >= meta.pages() || bytes > Format.RUN_BYTES_MAX) {
             throw new BoltDamagedException(id,
-                    "the page's " + overflow + " overflow pages exceed the database's "
+                    "the page's " + overflow + " overflow pages are too many: the database has "
                             + meta.pages()
-                            + " pages, or the limit of " + Format.RUN_BYTES_MAX + " bytes");
+                            + " pages, and a page with its overflow is limited to "
+                            + Format.RUN_BYTES_MAX + " bytes");
         }
         for (long one = id; one <= id + overflow; one++) {
             if (seen.get((int) one)) {

@@ -74,7 +74,7 @@ record Node(long id, ByteBuffer bytes) {
         long keyBytes = unsigned(elementAt(element) + 8);
         if (keyBytes == 0 || keyBytes > Format.KEY_BYTES_MAX) {
             throw new BoltDamagedException(id, "element " + element + " has a key of " + keyBytes
-                    + " bytes, but keys must have between 1 and " + Format.KEY_BYTES_MAX);
+                    + " bytes, but the size must be between 1 and " + Format.KEY_BYTES_MAX);
         }
         return slice(element, contentAt(element), keyBytes);
     }
@@ -92,9 +92,9 @@ record Node(long id, ByteBuffer bytes) {
     private ByteBuffer slice(int element, long at, long length) throws BoltDamagedException {
         if (at < elementAt(count()) || at + length > bytes.limit()) {
             throw new BoltDamagedException(id,
-                    "element " + element + " points to bytes [" + at + ", " + (at + length)
-                            + "), outside the page's data at [" + elementAt(count()) + ", "
-                            + bytes.limit() + ")");
+                    "element " + element + " points to bytes " + at + " to " + (at + length - 1)
+                            + ", but the page's data is in bytes " + elementAt(count()) + " to "
+                            + (bytes.limit() - 1));
         }
         return bytes.slice((int) at, (int) length).asReadOnlyBuffer();
     }

@@ -120,7 +120,7 @@ class BoltDamageTest {
             Long.MIN_VALUE}) {
             putLong(branch * PAGE + 16 + 8, wrong);
             refuses("page " + wrong
-                    + ": the tree refers to this page, but valid page numbers are in [2, ");
+                    + ": the tree refers to this page, but valid page numbers are 2 to ");
         }
     }
 
@@ -139,7 +139,7 @@ class BoltDamageTest {
     @Test
     void rowsBeyondThePageAreRefused() throws IOException {
         file.write(ByteBuffer.wrap(new byte[]{-1, -1, -1, -1}), LEAF_FIRST * PAGE + 16 + 12);
-        refuses("page 3: element 0 points to bytes [");
+        refuses("page 3: element 0 points to bytes ");
     }
 
     private void refuses(String what) {

@@ -22,7 +22,8 @@ record ChangeId(long main, long sub, EventType type) {
         if (main < 0 || sub < 0 || sub > Integer.MAX_VALUE
                 || (main == 0 && (sub != 0 || type == EventType.PUT))) {
             throw new IllegalArgumentException(
-                    "revision " + main + " with sub-revision " + sub + " is invalid");
+                    "revision " + main + " with sub-revision " + sub
+                            + " is outside the valid range");
         }
     }
 

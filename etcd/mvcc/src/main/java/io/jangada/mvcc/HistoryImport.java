@@ -99,13 +99,16 @@ public final class HistoryImport implements AutoCloseable {
                 && revision.byteAt(REVISION_BYTES) == 't';
         if ((!isPut && !isTombstone) || revision.byteAt(SEPARATOR_AT) != '_') {
             throw new MalformedHistoryException(
-                    "a revision key of " + revision.size() + " bytes does not have etcd's format");
+                    "the imported history has a malformed revision key: its " + revision.size()
+                            + " bytes are not"
+                            + " in etcd's format");
         }
         long main = Rows.number(revision);
         long sub = Rows.number(revision.substring(SEPARATOR_AT + 1));
         if (main < 1 || sub < 0 || sub > Integer.MAX_VALUE) {
             throw new MalformedHistoryException(
-                    "revision " + main + " with sub-revision " + sub + " is invalid");
+                    "the imported revision " + main + " with sub-revision " + sub
+                            + " is outside the valid range");
         }
         ChangeId id = new ChangeId(main, sub, isPut ? EventType.PUT : EventType.DELETE);
         if (!last.isBefore(id)) {

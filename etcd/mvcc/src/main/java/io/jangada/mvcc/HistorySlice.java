@@ -71,7 +71,7 @@ record HistorySlice(long fromRevision, List<RevisionEvents> changes, long nextRe
         ChangeId change = version.link().id();
         if (!change.row().equals(row)) {
             throw new CorruptStoreException("the history record at revision " + main
-                    + " contains an event that belongs elsewhere: " + change);
+                    + " contains a misplaced event: " + change);
         }
         return new Event(change.type(), version.keyValue(), version.link().previous());
     }

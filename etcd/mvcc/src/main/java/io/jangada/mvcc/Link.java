@@ -23,8 +23,9 @@ record Link(ChangeId id, long changes, ChangeId previous) {
         if (id.isNone() || changes < 1 || previous.isNone() != (changes == 1)
                 || !previous.isBefore(id)) {
             throw new IllegalArgumentException(
-                    "corrupt key history: the key's write number " + changes + " (" + id
-                            + ") cannot follow its previous write (" + previous + ")");
+                    "corrupt key history: the " + id
+                            + " has an invalid link to the key's previous write"
+                            + " (previous write: " + previous + ", total writes: " + changes + ")");
         }
     }
 

@@ -62,9 +62,10 @@ final class Lookback implements AutoCloseable {
             Link earlier = version(later.previous()).link();
             if (earlier.changes() != later.changes() - 1) {
                 throw new CorruptStoreException(
-                        "a key's history has a gap or is out of order: write number "
-                                + earlier.changes() + " (" + earlier.id()
-                                + ") is followed by write number " + later.changes());
+                        "a key's history has a gap or is out of order: the " + earlier.id()
+                                + " has sequence number " + earlier.changes()
+                                + ", but the key's next write has sequence number "
+                                + later.changes());
             }
             later = earlier;
         }
@@ -135,7 +136,8 @@ final class Lookback implements AutoCloseable {
                         "a revision of a key is missing from the database: " + id));
         if (!found.link().id().equals(id)) {
             throw new CorruptStoreException(
-                    "looked up the " + id + " in the database, but found the " + found.link().id());
+                    "a database record has the wrong content: expected the " + id
+                            + ", but found the " + found.link().id());
         }
         return found;
     }

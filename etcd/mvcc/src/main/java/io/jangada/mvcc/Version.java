@@ -284,7 +284,7 @@ record Version(Link link, ByteString content) {
         if (stored.key().isEmpty() || !(isPut() ? isOfPut(stored) : isOfDeletion(stored))) {
             throw new CorruptStoreException(
                     "the database record of the " + link.id()
-                            + " contains the wrong key-value pair, whose mod revision is "
+                            + " contains a key-value pair from a different revision: "
                             + stored.modRevision());
         }
         return isPut() ? stored : KeyValue.deleted(stored.key(), link.id().main());

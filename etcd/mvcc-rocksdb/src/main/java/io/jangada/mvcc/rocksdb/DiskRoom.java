@@ -201,7 +201,8 @@ final class DiskRoom {
             LOGGER.log(Level.WARNING,
                     "no room for the state on the disk, this member applies nothing until there is: "
                             + noRoom.getMessage()
-                            + " hint=\"the database's disk is full; free some space\"");
+                            + " hint=\"the database's disk is full, so the member has paused applying entries;"
+                            + " free some space\"");
             listener.full(true);
         }
     }

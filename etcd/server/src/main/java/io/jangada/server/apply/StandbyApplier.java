@@ -118,7 +118,7 @@ final class StandbyApplier {
                 record.setSourceMembers(change.getSourceMembers());
             }
             case STEP_NOT_SET -> throw new Refusal(
-                    "this member's release does not support the requested standby operation");
+                    "this member's release does not support the requested standby operation: upgrade the member");
         }
     }
 
@@ -131,7 +131,8 @@ final class StandbyApplier {
     }
 
     private void decide(long attempt, long source) throws Refusal {
-        require(attempt == record.getAttempt(), "a newer migrate command has superseded this one");
+        require(attempt == record.getAttempt(),
+                "a newer migrate command has superseded this one: run only one at a time");
         record.clear().setSource(source).setAttempt(attempt + 1);
     }
 

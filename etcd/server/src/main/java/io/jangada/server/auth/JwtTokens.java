@@ -117,7 +117,8 @@ public final class JwtTokens implements Tokens {
             return new Keys(new RSASSAVerifier(key), signing.map(RSASSASigner::new));
         }
         throw new ConfigException(
-                FLAG + "the key has the wrong type for sign-method " + config.signMethod());
+                FLAG + "pub-key or priv-key has the wrong key type for sign-method "
+                        + config.signMethod());
     }
 
     private static Keys curve(AuthConfig.Jwt config) throws ConfigException, JOSEException {
@@ -129,7 +130,8 @@ public final class JwtTokens implements Tokens {
                     : new Keys(verifier, Optional.empty());
         }
         throw new ConfigException(
-                FLAG + "the key has the wrong type for sign-method " + config.signMethod());
+                FLAG + "pub-key or priv-key has the wrong key type for sign-method "
+                        + config.signMethod());
     }
 
     private static Keys edwards(AuthConfig.Jwt config) throws ConfigException {
@@ -138,7 +140,8 @@ public final class JwtTokens implements Tokens {
             return new Keys(new EdDsa.Verifier(key), signing.map(EdDsa.Signer::new));
         }
         throw new ConfigException(
-                FLAG + "the key has the wrong type for sign-method " + config.signMethod());
+                FLAG + "pub-key or priv-key has the wrong key type for sign-method "
+                        + config.signMethod());
     }
 
     private static PublicKey checking(AuthConfig.Jwt config) throws ConfigException {

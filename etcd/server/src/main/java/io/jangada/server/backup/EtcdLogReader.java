@@ -266,8 +266,10 @@ final class EtcdLogReader {
         entryBytes += entry.data().size();
         if (entryBytes > entryBytesMax) {
             throw new SnapshotRefusedException("etcd's write-ahead log has more than "
-                    + entryBytesMax + " bytes of entries that its database lacks, a quarter of the"
-                    + " heap. The import needs all of these unapplied entries in memory. Start this member with a larger heap");
+                    + entryBytesMax
+                    + " bytes of entries that its database lacks, a quarter of the heap. That is"
+                    + " the most that the import can hold in memory. Start this"
+                    + " member with a larger heap");
         }
         entries.add(entry);
     }

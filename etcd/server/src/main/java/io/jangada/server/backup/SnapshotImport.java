@@ -65,7 +65,7 @@ final class SnapshotImport implements BoltVisitor {
             if (lease.getID() == 0 || !Buckets.number(lease.getID()).equals(key)) {
                 throw new SnapshotRefusedException("the snapshot is corrupt: lease "
                         + Long.toHexString(lease.getID())
-                        + " has an ID that is 0 or does not match its database key");
+                        + " is stored under the wrong key, or has the invalid ID 0");
             }
             return new Lease(lease.getID(), lease.getTTL());
         } catch (InvalidProtocolBufferException malformed) {

@@ -109,7 +109,7 @@ public record ServerUrl(String text, Place place) implements Comparable<ServerUr
         int bytes = file.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > SOCKET_BYTES_MAX) {
             throw new ConfigException(flag + ": \"" + uri + "\" has a socket path of " + bytes
-                    + " bytes, must be 1 to " + SOCKET_BYTES_MAX);
+                    + " bytes, but the length must be between 1 and " + SOCKET_BYTES_MAX);
         }
         return new Place.Socket(Path.of(file));
     }

@@ -248,7 +248,7 @@ public final class CorruptionChecker {
 
     private static String hint(long member) {
         String cause = member == 0
-                ? "the alarm names no member, as when no majority has the same hash; "
+                ? "the alarm does not identify the corrupt member, for example because no majority agrees on a hash; "
                 : "";
         return cause + "all writes fail: see docs/server/durability.md#members-whose-data-differs";
     }

@@ -55,7 +55,7 @@ record HttpAccess(HttpConfig config) {
 
     private static String misdirected(String host) {
         return "The host \"" + host + "\" is not in this server's --host-whitelist, which guards"
-                + " against DNS rebinding (CVE-2018-5702): add it there if clients may use it.\n";
+                + " against DNS rebinding (CVE-2018-5702): to allow this host name, add it to that flag.\n";
     }
 
     /** Whether a page may open a web socket. Browsers do not enforce the answer's headers for web sockets, so the server has to check. */

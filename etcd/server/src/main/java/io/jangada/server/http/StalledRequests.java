@@ -63,7 +63,7 @@ final class StalledRequests extends IdleStateHandler {
                     context.channel().remoteAddress(),
                     event.state() == IdleState.READER_IDLE
                             ? "incomplete request"
-                            : "it does not read its answer");
+                            : "the client stopped reading the response");
             var ignored = context.close();
         }
     }

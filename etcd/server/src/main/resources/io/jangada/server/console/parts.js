@@ -38,11 +38,11 @@ export const parts = {
  */
 export const flows = {
   request: {name: "Request", way: "client Propose propc Step append unstable",
-    about: "A client's command passes through Propose and propc to Step. The leader appends it to unstable; a follower forwards it to the leader."},
+    about: "A client's command passes through Propose and propc to Step. The leader appends it to the unstable log; a follower forwards it to the leader."},
   sending: {name: "Sending", way: "raft readyc Ready network",
     about: "raft puts its messages into a Ready. raftNode takes the Ready from readyc and sends the messages over the network."},
   receiving: {name: "Receiving", way: "network receive recvc Step append unstable | raftLog",
-    about: "A peer's message passes through Step and recvc to raft. Entries go into raftLog; acknowledgements advance the commit index."},
+    about: "A peer's message reaches raft through Step and the recvc queue. Entries go into raftLog; acknowledgements advance the commit index."},
   applying: {name: "Applying", way: "raft readyc Ready WAL Storage Advance | Ready machine Advance advancec raftLog | machine client",
     about: "raftNode writes a Ready's entries to the WAL and Storage, and passes the committed entries to the state machine. Advance then tells raft that the entries are stable or applied."},
 };

@@ -17,11 +17,11 @@ const saves = {flow: "applying", way: "raft readyc Ready WAL"};
  */
 function appended({member}, all) {
   if (member !== leaderIn(all)) {
-    return {...receives, way: `${receives.way} append unstable`, text: `${member} takes the MsgApp from recvc. Its log matches the leader's, so it appends the entry to unstable.`};
+    return {...receives, way: `${receives.way} append unstable`, text: `${member} takes the MsgApp from recvc. Its log matches the leader's, so it appends the entry to its unstable (in-memory) log.`};
   }
   return all.some(one => one.name === "forwarded")
-    ? {...receives, way: `${receives.way} append unstable`, text: `The leader ${member} takes the MsgProp from recvc, and appends the command to unstable as a new entry.`}
-    : {flow: "request", way: "propc Step append unstable", text: `Step takes the command from propc. ${member} is the leader, so it appends the command to unstable as a new entry.`};
+    ? {...receives, way: `${receives.way} append unstable`, text: `The leader ${member} takes the MsgProp from recvc, and appends the command to its unstable (in-memory) log.`}
+    : {flow: "request", way: "propc Step append unstable", text: `Step takes the command from propc. ${member} is the leader, so it appends the command to its unstable (in-memory) log.`};
 }
 
 /**
@@ -33,7 +33,7 @@ function ofWrite(step, all) {
   const {member, peer} = step;
   const follows = all.some(one => one.peer === member && one.name === "sent");
   return {
-    "proposed": {flow: "request", way: "client Propose propc", text: `On ${member}, raftNode calls Propose, and the command waits in propc.`},
+    "proposed": {flow: "request", way: "client Propose propc", text: `On ${member}, raftNode calls Propose, and the command waits in propc, the proposal queue.`},
     "forwarded": {...sends, way: `propc Step | ${sends.way}`, text: `${member} is not the leader, so it forwards the command to ${peer} in a MsgProp.`},
     "appended": appended(step, all),
     "sent": {...sends, text: `${member} replicates the entry to ${peer} in a MsgApp, without waiting for its own fsync.`},
@@ -77,7 +77,7 @@ function ofElection({name, member, peer}, all) {
     "timeout now": {...receives, text: `The leader ${peer} transfers leadership: its MsgTimeoutNow tells ${member} to campaign at once.`},
     "pre candidate": {...decides, text: `${begins} becomes a pre-candidate, and keeps its term until it knows that it can win.`},
     "pre vote asked": {...sends, text: `${member} sends a MsgPreVote to check whether ${peer} would vote for it.`},
-    "pre vote granted": {...receives, text: `${member} would vote for ${peer}, because ${member} has no live leader, and its own log is not newer.`},
+    "pre vote granted": {...receives, text: `${member} would vote for ${peer}: ${member} has no live leader, and the log of ${peer} is at least as up to date.`},
     "pre vote refused": {...receives, text: `${member} would not vote for ${peer}.`},
     "pre vote received": {...receives, text: `${member} receives and counts the MsgPreVoteResp from ${peer}.`},
     "candidate": {...saves, way: `Step | ${saves.way}`, text: `${begins} becomes a candidate: it increments its term, votes for itself, and saves both to the WAL.`},

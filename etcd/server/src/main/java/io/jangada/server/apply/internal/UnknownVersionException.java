@@ -12,8 +12,8 @@ public final class UnknownVersionException extends RuntimeException {
 
     /** The exception for {@code entry}. */
     public UnknownVersionException(EntryId entry) {
-        super("cannot replay the log: versions 1 and 2 of the replicated data format apply entry "
-                + entry
-                + " differently, and the log does not record which version the cluster used");
+        super("cannot replay log entry " + entry
+                + ": its result differs between versions 1 and 2 of the"
+                + " replicated data format. An older release wrote the entry without recording which version the cluster used");
     }
 }

@@ -127,7 +127,7 @@ final class EtcdMembership {
     private boolean isAccepted(String change, Member result) throws EntryRefusedException {
         return outcomes.isAccepted(result).orElseThrow(() -> new EntryRefusedException(
                 change + " of learner " + Long.toHexString(result.getID())
-                        + ", whose outcome depends on the etcd release, because it follows a member update"));
+                        + " after a member update. Some etcd releases accept such a change, and others reject it"));
     }
 
     private Optional<Member> update(Member named) {

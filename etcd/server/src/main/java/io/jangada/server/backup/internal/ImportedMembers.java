@@ -125,8 +125,8 @@ public final class ImportedMembers {
         Roles roles = Roles.of(recorded.members());
         if (!meta.confState().equals(Optional.of(roles))) {
             throw new UnknownMembersException(
-                    why + ", and no stored Raft configuration confirms the " + roles
-                            + " that etcd's database lists");
+                    why + ". etcd's database lists the " + roles
+                            + ", but no stored Raft configuration confirms that list");
         }
         LOGGER.warn(
                 "imported the member list from etcd's database, because {}: check the peer URLs, which may be"

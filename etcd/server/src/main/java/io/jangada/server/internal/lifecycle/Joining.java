@@ -142,7 +142,8 @@ final class Joining {
                 throw new StartException("the member at " + answer.from()
                         + " belongs to cluster " + Long.toHexString(answer.roster().clusterId())
                         + ", not to the new one of --initial-cluster and --initial-cluster-token:"
-                        + " to join that existing cluster, or to rejoin it after losing data, start with"
+                        + " those flags describe a different cluster. To join the running cluster, or to rejoin it"
+                        + " after losing data, start with"
                         + " --initial-cluster-state existing");
             }
             if (!answer.origin().isUndecided()) {

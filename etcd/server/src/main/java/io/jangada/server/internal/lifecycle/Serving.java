@@ -80,8 +80,8 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
                     .updateAddresses(GroupSettings.members(group.data().repair().peerUrls()));
         } catch (StartException malformed) {
             Loggers.SERVER.warn(
-                    "a peer URL in the member list is invalid, so this member keeps using its current"
-                            + " peer addresses reason=\"{}\"",
+                    "a peer URL in the member list is invalid, so this member keeps using its current peer"
+                            + " addresses; check the URLs with etcdctl member list reason=\"{}\"",
                     malformed.getMessage());
         }
     }

@@ -226,8 +226,9 @@ final class StateRepair {
                             ("member %x may have another history than the leader %x: their logs may"
                                     + " have diverged. Either this member or a majority of the members was started"
                                     + " on the wrong data"
-                                    + " directories. Check each member's volume. Only if the other members have your data"
-                                    + " and accept writes, move this data directory away and restart this member")
+                                    + " directories. Check each member's volume. Keep this data directory in place"
+                                    + " unless the other members have your data and accept writes. If they do,"
+                                    + " move this data directory away and restart this member")
                                     .formatted(identity.memberId(), left.leader().id())));
             return;
         }
@@ -264,8 +265,8 @@ final class StateRepair {
     /** The check before the first request has failed: the other members have different data. Server loop. */
     void refused() {
         ending.leave(new StartException("member " + Long.toHexString(identity.memberId())
-                + " found data inconsistency with peers, and does not serve clients. To rebuild it from the other"
-                + " members, start it with --corrupt-member-rebuild and without the initial corruption check."
-                + " Alternatively, if the other members accept writes, move its data directory away and restart it"));
+                + " found data inconsistency with peers, and does not serve clients. To rebuild its data from the"
+                + " other members, start this member with --corrupt-member-rebuild and without the initial corruption check."
+                + " Alternatively, if the other members accept writes, move its data directory away and restart the member"));
     }
 }

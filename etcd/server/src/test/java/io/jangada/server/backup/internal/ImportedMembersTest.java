@@ -171,7 +171,7 @@ class ImportedMembersTest {
     @Test
     void unconfirmedRecordsAreRefused() throws Exception {
         assertRefused(etcd(5, voter(1), learner(2)).confState(List.of(1L, 2L), NONE),
-                "no stored Raft configuration confirms the voters [1] and learners [2]");
+                "the voters [1] and learners [2], but no stored Raft configuration confirms");
     }
 
     @Test

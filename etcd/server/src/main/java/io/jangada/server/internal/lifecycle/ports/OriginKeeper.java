@@ -51,8 +51,8 @@ public final class OriginKeeper implements Admission {
         Optional<Origin> theirs = Origin.decode(credential);
         if (theirs.isEmpty()) {
             return new Refused(
-                    ("member %x cannot verify that member %x belongs to the same cluster, because that member runs"
-                            + " a later version: upgrade the older member")
+                    ("member %x cannot verify that member %x belongs to the same cluster. The second member runs a"
+                            + " later version: upgrade the first member")
                             .formatted(self, peer));
         }
         try {

@@ -89,7 +89,8 @@ public final class EtcdRollback {
 
     private StartException noMember() {
         return new StartException("there is no member in " + places.dataDir()
-                + "; if an import was interrupted there, start Jangada once to finish it");
+                + "; check --data-dir. If an import from etcd was interrupted in that directory, start Jangada"
+                + " once to finish the import");
     }
 
     private void begin(long memberId) throws StartException, IOException {

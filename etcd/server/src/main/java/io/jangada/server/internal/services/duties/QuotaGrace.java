@@ -79,10 +79,10 @@ public final class QuotaGrace {
         if (wantedBytes > 0) {
             hasWarned = true;
             LOGGER.warn(
-                    "the quota is too small for the uncompressed size of the database, which it counts since the"
-                            + " upgrade: writes go on for now; raise"
-                            + " --quota-backend-bytes on all members to"
-                            + " wanted-quota-bytes, or compact until half of the quota is free"
+                    "the quota is too small for the uncompressed size of the database. Since the upgrade, the"
+                            + " quota counts uncompressed bytes. Writes are still accepted for now. Raise"
+                            + " --quota-backend-bytes on all members to the wanted-quota-bytes value, or compact"
+                            + " the history until half of the quota is free"
                             + " quota-size-bytes={} db-size-in-use-bytes={} wanted-quota-bytes={}",
                     member.config().quotaBackendBytes(), member.store().dbSizeInUseBytes(),
                     wantedBytes);
@@ -124,9 +124,9 @@ public final class QuotaGrace {
                     @Override
                     public void done(MessageLite response, long revision) {
                         LOGGER.info(
-                                "the quota counts uncompressed bytes from now on. So that the upgrade does not"
-                                        + " block writes, the database may temporarily grow to grace-bytes, even"
-                                        + " if that exceeds the quota grace-bytes={}",
+                                "the quota counts uncompressed bytes from now on. To keep accepting writes after"
+                                        + " the upgrade, the database may temporarily exceed the quota, up to this"
+                                        + " size: grace-bytes={}",
                                 next.getAsLong());
                         start();
                     }

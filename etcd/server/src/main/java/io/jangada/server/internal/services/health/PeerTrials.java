@@ -132,7 +132,7 @@ final class PeerTrials {
             failures.remove(link);
         } else if (failures.put(link, failure) == null) {
             LOGGER.warn(
-                    "a new connection to a peer would fail, so fix the cause before restarting either member"
+                    "a new connection to a peer would fail. Fix the cause before you restart this member or that peer"
                             + " peer={} reason=\"{}\"",
                     Long.toHexString(link.peer()), failure.replace('"', '\''));
         }

@@ -183,7 +183,7 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
     private static JsonElement field(JsonObject json, String name) {
         if (!json.has(name)) {
             throw new JsonParseException(
-                    "the member sent a malformed health report without the field " + name);
+                    "the member sent a malformed health report: the field " + name + " is missing");
         }
         return json.get(name);
     }

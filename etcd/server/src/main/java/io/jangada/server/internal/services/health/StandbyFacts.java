@@ -34,9 +34,9 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
     List<Finding> judge(String name) {
         if (hasEtcdGuard) {
             return List.of(Finding.warning(Check.STANDBY,
-                    "the users of this cluster have read-only roles. The cluster's data came from an etcd that"
-                            + " jangada migrate kept as a read-only copy of another cluster",
-                    "If that other cluster is lost, restore the users' original roles with: jangada migrate switch"
+                    "the users of this cluster have read-only roles. The roles were restored or imported from an"
+                            + " etcd standby, which jangada migrate had made read-only",
+                    "If that standby's source cluster is lost, restore the users' original roles with: jangada migrate switch"
                             + " --without-source"
                             + " --dest-endpoints ENDPOINTS"));
         }
@@ -44,14 +44,14 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
             return List.of(Finding.warning(Check.STANDBY,
                     "the cluster is a standby, and jangada migrate follow has not yet reported that the standby"
                             + " has caught up with its source cluster",
-                    START + " If that command is from an earlier release that sends no progress reports, upgrade it."));
+                    START + " Some earlier releases of that command send no progress reports, and must be upgraded."));
         }
         return lag.get().compareTo(LAG_MAX) < 0
                 ? List.of()
                 : List.of(Finding.warning(Check.STANDBY,
-                        name + " belongs to a standby cluster, and was last known to be up to date with the source cluster "
+                        name + " belongs to a standby cluster. Its data was last confirmed to match the source cluster "
                                 + Spans.text(lag.get()) + " ago",
                         START + " If the output shows no lag, check that this member's clock matches the clock of"
-                                + " the machine that runs the command."));
+                                + " the machine that runs jangada migrate follow."));
     }
 }

@@ -69,8 +69,9 @@ record Founders(Map<Long, Long> numbers) {
             numbers.put(from.getLong(), from.getLong());
         }
         if (numbers.size() > COUNT_MAX) {
-            throw new IllegalArgumentException("invalid cluster identity: it lists "
-                    + numbers.size() + " initial members, must be at most " + COUNT_MAX);
+            throw new IllegalArgumentException(
+                    "the record of how the cluster was created is invalid: it lists "
+                            + numbers.size() + " initial members, but the limit is " + COUNT_MAX);
         }
         return new Founders(numbers);
     }

@@ -26,7 +26,7 @@ public final class SpaceService implements AutoCloseable {
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
     private static final Status TOO_MANY = Status.RESOURCE_EXHAUSTED.withDescription(
             "jangada: the member has reached its limit of " + SpaceScans.SCANS_MAX
-                    + " open scans of space usage (jangada du): retry later. An abandoned scan expires after "
+                    + " concurrent space usage scans (jangada du): retry later. An abandoned scan expires after "
                     + SpaceScans.IDLE_MAX.toSeconds() + " s");
     private static final Status UNKNOWN = Status.NOT_FOUND.withDescription(
             "jangada: space usage scan not found: the scan has expired, the member has restarted, or a proxy chose"

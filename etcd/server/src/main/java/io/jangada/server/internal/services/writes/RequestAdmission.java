@@ -57,7 +57,8 @@ public record RequestAdmission(long ownBytes) {
                         .min(Comparator.comparingLong(one -> EntryMemory.of(one, version)))
                         .map(smallest -> Long.toHexString(smallest.getID())).orElse("none"),
                 version,
-                "split the request, increase the heap of the member in smallest-member, or finish any rolling upgrade");
+                "split the request, increase the heap of the member with the least memory (smallest-member), or"
+                        + " finish any rolling upgrade");
     }
 
     long bytesMax(ReadView view) {
