@@ -49,8 +49,8 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
         }
         if (plan.waiting().isEmpty()) {
             throw refusal(
-                    "none of the running initial members is blocked by a data loss, so declaring that the group"
-                            + " has never run would change nothing");
+                    "the declaration would change nothing. It only unblocks initial members that stopped voting"
+                            + " after a data loss, and none of the running ones is in that state");
         }
         return new PlannedDeclaration(plan, asked);
     }
@@ -85,6 +85,6 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
 
     private AdminException refusal(String why) {
         return new AdminException(Failure.INVALID,
-                "group " + group + " cannot be declared new: " + why);
+                "cannot declare that group " + group + " has never run: " + why);
     }
 }

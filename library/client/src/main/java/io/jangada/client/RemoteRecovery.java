@@ -35,8 +35,9 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
                                 "cannot be recovered, because no responding member has its data"));
         if (best.stopped()) { // After a recovery, a plan of an old member would give that recovery up.
             throw refusal("has stopped on member " + Long.toHexString(best.memberId())
-                    + ", which has the latest log among the responding members. Check the problem that this"
-                    + " member reports. Then start the group on all surviving members, or name the member to recover on");
+                    + ", which has the latest log among the responding members. First check the problem that the"
+                    + " stopped member reports. Then either start the group on all surviving members, or specify"
+                    + " which member the recovery should use");
         }
         return plan(best.memberId());
     }
@@ -47,8 +48,8 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
         if (outcome instanceof Outcome.Failed(Failure failure, String why)) {
             throw failure.leavesDoubt()
                     ? new AdminException(Failure.UNREACHABLE, why
-                            + "; retry with a timeout that covers three election timeouts plus the group's"
-                            + " proposal timeout plus 3 s")
+                            + "; retry with a timeout that is long enough for planning. Allow three election"
+                            + " timeouts, plus the group's proposal timeout, plus 3 s")
                     : new AdminException(failure, why);
         }
         return AdminClient.decode(outcome,

@@ -19,9 +19,9 @@ public final class LeftBehindException extends RuntimeException {
         super("member " + Long.toHexString(member) + " may have diverged from group " + group
                 + ", which is running with other members under leader "
                 + Long.toHexString(leader.id())
-                + ". The data directory of either this member or that leader was emptied or replaced by an old copy. Check that the"
-                + " leader has your data. Export the group here if you need"
-                + " the writes that only this member accepted. Then destroy this group on this host, and"
+                + ". The data directory of either this member or that leader was emptied or replaced by an old"
+                + " copy. To rejoin: (1) Check that the leader has your data. (2) Export the group here if you need"
+                + " the writes that only this member accepted. (3) Then destroy this group on this host, and"
                 + " start it with GroupStart.JOIN and an empty state");
         this.leader = leader;
     }

@@ -15,8 +15,9 @@ public final class SupersededException extends RuntimeException {
         super("another member has recovered group " + group + " from quorum loss, as generation "
                 + generation
                 + ". This member is not part of the recovered group, and may have the last copy of some writes."
-                + " Export the group here. Once the recovered group serves requests,"
-                + " destroy the group here, start it with GroupStart.JOIN and an empty state, and let the leader add this member."
+                + " To rejoin: (1) Export the group here. (2) Wait until the recovered group serves requests. (3)"
+                + " Then destroy the group here, and start it with GroupStart.JOIN and an empty state. (4) Let the"
+                + " leader add this member."
                 + " If the recovered group is lost for good, call planRecovery here instead");
     }
 
@@ -26,7 +27,7 @@ public final class SupersededException extends RuntimeException {
                 + " was recovered from quorum loss independently on several"
                 + " members, as generations " + rivals
                 + ". Each recovered group may have acknowledged writes, so all members stop and keep their data."
-                + " Export the group on each member. Then call"
-                + " planRecovery on a member of the generation that you want to keep, and recover the group there");
+                + " Export the group on each member. Then choose which of the recovered groups to keep, call"
+                + " planRecovery on one of its members, and recover the group there");
     }
 }

@@ -233,7 +233,8 @@ final class LogReader implements Closeable {
             }
         }
         LOGGER.log(Level.WARNING, "an earlier release dropped writes when it changed the format of"
-                + " the log on a full disk file={0} from-byte={1}", path(next.sequence() - 1),
+                + " the log on a full disk file={0} from-byte={1} hint=\"check the data for lost writes; see"
+                + " docs/upgrading.md\"", path(next.sequence() - 1),
                 Long.toString(old.end()));
         return false;
     }

@@ -98,8 +98,9 @@ final class SegmentScan {
         }
         if (at != next.previousEnd() || nextBatch != next.firstBatch()) {
             throw corrupt(at,
-                    "this segment should end at byte " + next.previousEnd() + ", before batch "
-                            + next.firstBatch() + ", according to the next segment's header");
+                    "the segment does not end where the header of the next segment says: expected the end at byte "
+                            + next.previousEnd() + ", before batch "
+                            + next.firstBatch());
         }
     }
 
@@ -258,8 +259,8 @@ final class SegmentScan {
                 : lostBefore(commitAt, start);
         if (!lost) {
             throw corrupt(damaged.from(),
-                    damaged.found() + ", and all of its sectors were written, so a crash during "
-                            + "the write is not the cause");
+                    damaged.found()
+                            + "; this is not a torn write, because all of its sectors were written");
         }
     }
 

@@ -110,10 +110,13 @@ final class SnapshotReceive implements Conversation {
         int size = body.remaining();
         if (position != received || size > totalBytes - received
                 || received + size - written > windowBytes) {
-            throw new ProtocolException("peer protocol error: the snapshot part [" + position + ", "
-                    + (position + size)
-                    + ") is out of order or too large: of " + totalBytes + " bytes, " + received
-                    + " were received and " + written + " written");
+            throw new ProtocolException(
+                    "peer protocol error: the snapshot chunk with the byte range [" + position
+                            + ", "
+                            + (position + size)
+                            + ") is out of order or too large. The snapshot has " + totalBytes
+                            + " bytes, of which " + received
+                            + " were received and " + written + " were written to disk");
         }
         received += size;
         Bytes part = Bytes.copyOf(body);

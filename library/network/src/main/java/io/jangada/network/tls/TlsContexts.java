@@ -155,7 +155,9 @@ public final class TlsContexts {
                         "reloaded the TLS files certificate=" + certificate),
                 reason -> LOG.log(System.Logger.Level.WARNING,
                         () -> "TLS files have changed and are no good, the former ones stay in use: "
-                                + reason + " hint=\"fix the new files; no restart is needed\""));
+                                + reason
+                                + " hint=\"the new TLS files are invalid and were not loaded. Fix them;"
+                                + " no restart is needed\""));
     }
 
     /**

@@ -171,7 +171,8 @@ final class TrustedPaths {
         String algorithm = certificate.getSigAlgName().toUpperCase(Locale.ROOT);
         if (algorithm.startsWith("SHA1") || algorithm.startsWith("MD")) {
             throw new CertificateException(name(certificate)
-                    + " is signed by an insecure algorithm, " + certificate.getSigAlgName());
+                    + " is signed by an insecure algorithm, " + certificate.getSigAlgName()
+                    + "; reissue the certificate with SHA-256 or stronger");
         }
     }
 

@@ -139,7 +139,7 @@ public final class Diagnosis implements GroupPart {
             problems.add(new Problem(GroupProblem.LOST_DATA,
                     status.leader() != 0 || Generations.isPastStart(raft.last())
                             ? "the member has lost data, and does not vote until a leader has repaired it"
-                            : "the host has lost data that may have included this group, so the member does not"
+                            : "the host has lost data, possibly including this group's log. The member does not"
                                     + " vote until a leader has repaired it. "
                                     + LossScope.adviceIfNew(group.id())));
         }

@@ -17,9 +17,9 @@ record LineageFile(Disk disk, Path directory, WalIdentity owner) {
     /** Reads the lineages by group. */
     Map<Long, Lineage> read() throws IOException {
         return file().read(Lineage::read,
-                "this host cannot tell which of its groups were replaced by a disaster recovery: move the file"
-                        + " away, and keep clients off this host until it has connected to its peers, which send"
-                        + " it that information again");
+                "this host cannot tell which of its groups were replaced by a disaster recovery. To start without"
+                        + " that information, move the file away. The peers will send the information again, so"
+                        + " keep clients off this host until it has connected to them");
     }
 
     /** Replaces the file durably. */

@@ -23,9 +23,9 @@ final class PeerSkips {
     /** Users' log settings may name this logger. */
     private static final Logger LOGGER = System.getLogger(Introductions.class.getName());
     private static final String ADVICE = ". Give all members the same GroupConfig.skippedEntries. If the"
-            + " misconfigured member has taken a snapshot in the meantime, stop the group on that member. Then, if"
-            + " the other members still commit writes, discard the group on that member, and start it with"
-            + " GroupStart.JOIN and an empty state";
+            + " misconfigured member has taken a snapshot in the meantime, also rebuild it: (1) Stop the group on"
+            + " that member. (2) Check that the other members still commit writes. (3) Only if they do, discard"
+            + " the group on that member, and start it with GroupStart.JOIN and an empty state";
 
     private final Groups<Recovery> groups;
     private final GroupFilter skipping = new GroupFilter(

@@ -73,7 +73,7 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
     static IllegalArgumentException outdated(long group) {
         return new IllegalArgumentException("group " + group
                 + " has changed on this host since the recovery plan was made, or the plan was made on a different"
-                + " host: start the group, and plan again if it still has no majority");
+                + " host. Start the group. If the group still has no majority, create a new recovery plan");
     }
 
     /** On a survivor, turns the state after the old log into the first snapshot of the new generation. A start repeats this after a crash. */

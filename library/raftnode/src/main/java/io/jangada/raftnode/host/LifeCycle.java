@@ -219,10 +219,11 @@ public final class LifeCycle {
     private void makeRoom(StoredGroup stored) throws IOException {
         if (stored.lastIndex() > 0) {
             throw new IllegalArgumentException(
-                    "cannot reuse the group number, because this host still has the data of generation "
+                    "cannot reuse the group number, because this host still has the data of an old group with that"
+                            + " number (generation "
                             + Generations.of(stored.hardState().term())
                             + " of group " + stored.group()
-                            + ": use a different group number, or export the old group and destroy it first");
+                            + "): use a different group number, or export the old group and destroy it first");
         }
         if (!stored.hardState().isEmpty()) {
             data.destroy(stored.group());

@@ -101,8 +101,8 @@ record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
         }
         if (asksToFound && GroupData.isJoining(stored)) {
             LOGGER.log(host.bursts.of(Level.WARNING, "GroupStart.NEW is ignored", group),
-                    "GroupStart.NEW is ignored, because the member is already joining the group: it waits until a leader"
-                            + " adds it. Only if the group has never run: stop it, destroy it here, and start it"
+                    "GroupStart.NEW is ignored, because the member is already joining the group, and is waiting to"
+                            + " be added by a leader. Only if the group has never run: stop it, destroy it here, and start it"
                             + " with GroupStart.NEW group=" + group);
         }
         maybeRecordLoss(config, tombstone != Tombstone.NONE && !GroupData.isBlank(stored));
@@ -142,7 +142,8 @@ record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
             host.memberFile.flush();
             throw new IOException("member " + Long.toHexString(host.settings.memberId())
                     + " has run before, but its log is gone, and group " + group
-                    + " has no other member to repair it. If the group runs on other hosts, start it with"
+                    + " has no other member that could repair this one. If the group runs on other hosts, start"
+                    + " the group here with"
                     + " GroupStart.JOIN. Otherwise keep the directories, and restore"
                     + " the group from a backup into new directories"
                     + (wasGivenUp ? "" : ". " + LossScope.adviceIfNew(group)));

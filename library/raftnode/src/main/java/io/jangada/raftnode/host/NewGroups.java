@@ -64,7 +64,7 @@ public record NewGroups(OpenHost host) {
     private static Declaration judge(long group, int generation, Map<Long, GroupHistory> answers) {
         answers.forEach((id, history) -> {
             if (!history.evidence().isEmpty()) {
-                throw refusal(group, "it may have had a leader, because host "
+                throw refusal(group, "the group may have had a leader, because host "
                         + Long.toHexString(id) + " " + history.evidence());
             }
         });
@@ -73,8 +73,8 @@ public record NewGroups(OpenHost host) {
         if (!silent.isEmpty()) {
             throw refusal(group,
                     "hosts " + hex(silent) + " did not respond, and may have the group's data."
-                            + " Start them, upgrade them if they run release 0.5.0 or older,"
-                            + " or remove them from all groups");
+                            + " Make sure that those hosts are running a release newer than 0.5.0, or remove them"
+                            + " from all groups");
         }
         return new Declaration(planId(group, generation, answers), generation,
                 founders(group, answers), ids(answers, GroupHistory::waits),
@@ -122,7 +122,8 @@ public record NewGroups(OpenHost host) {
                     List<Long> missed = ids(told, answer -> !answer.join().equals(ACCEPTED));
                     if (!missed.isEmpty()) {
                         throw new IllegalStateException("initial members " + hex(missed)
-                                + " did not confirm that the group is declared new: run declare-new again if group "
+                                + " did not confirm your declaration that the group has never run: run declare-new"
+                                + " again if group "
                                 + group + " elects no leader");
                     }
                 });
@@ -198,6 +199,7 @@ public record NewGroups(OpenHost host) {
     }
 
     private static IllegalStateException refusal(long group, String why) {
-        return new IllegalStateException("group " + group + " cannot be declared new: " + why);
+        return new IllegalStateException(
+                "cannot declare that group " + group + " has never run: " + why);
     }
 }

@@ -75,13 +75,15 @@ public final class RecoveryPlanner {
 
         @Override
         public String toString() {
-            return "group " + node.group().id() + " keeps all writes up to index " + commit
-                    + ", and " + (last.index() - commit) + " more entries up to " + last
-                    + "; it loses all other writes that the missing members "
+            return "group " + node.group().id() + " will keep all committed writes up to index "
+                    + commit
+                    + ", and " + (last.index() - commit) + " later log entries up to " + last
+                    + ". The group will lose any other writes that the missing members "
                     + missing.stream().map(Long::toHexString).toList() + " may have acknowledged"
                     + (abandoned().isEmpty()
                             ? ""
-                            : ", and all writes made after its other recoveries, in generations "
+                            : ". This recovery also replaces other recoveries of the group, and all writes made"
+                                    + " after them will be lost. The replaced recoveries have the generation numbers "
                                     + abandoned());
         }
     }
@@ -227,9 +229,10 @@ public final class RecoveryPlanner {
                     + " RaftNode.details or jangada groups show before you plan again");
         } else if (!valid.isEmpty()) {
             refuse("the group was already recovered without this member, and members " + valid
-                    + " are running the recovered group");
+                    + " are running the recovered group, so this member cannot start another recovery");
         } else if (stored.lastIndex() != own.last().index()) {
-            refuse("the member stopped before its last entries were durable: start the group, and plan again");
+            refuse("this member stopped before its last log entries were on disk: start the group, and then create"
+                    + " a new recovery plan");
         } else if (!maybeRefuseOwn(own) && !maybeNameBetter(own, survey)) {
             accept(own, survey, members, uncommittedTerms(own, stored));
         }
@@ -263,10 +266,11 @@ public final class RecoveryPlanner {
         if (isDisputed || survivors.mayHaveTwoHistories()) {
             refuse("the surviving members may have two diverged histories, and either may be the correct one: "
                     + survivors
-                    + ". A member that reports lost-data may still have the most data. If a host started without"
-                    + " its volume, and none of its groups has been repaired since, keep both the volume and the"
-                    + " directory that it used instead, and restart the host on the volume. Otherwise check which members"
-                    + " have your data, stop the group or the host on the others, and plan again");
+                    + ". A member with the problem lost-data may still have the most data. First check whether a"
+                    + " host was started without its data volume. Restart such a host on its volume, but only if"
+                    + " none of its groups has been repaired since. Keep both the volume and the directory that"
+                    + " the host used instead. In all other cases, check which members have your data. Then stop"
+                    + " the group or the host on the other members, and plan again");
         } else if (best != own.memberId()) {
             String better = "member " + Long.toHexString(best) + ", whose log ends at "
                     + survivors.best().getValue().end() + "; this member's log ends at "
@@ -276,8 +280,8 @@ public final class RecoveryPlanner {
                             + better
                     : "the group may have moved to other hosts, and may still have a majority there. Plan the recovery on "
                             + better
-                            + ". If that member was removed from the group and the members that replaced it are"
-                            + " lost, stop the group on that member");
+                            + ". That member may itself have been removed from the group. If so, and if its"
+                            + " replacements are lost, stop the group on that member instead");
         }
         return result.isDone();
     }
@@ -295,7 +299,8 @@ public final class RecoveryPlanner {
                     Collections.unmodifiableSet(missing),
                     Generations.recoveredStart(before + 1 + rank), survey.known()));
         } catch (IllegalArgumentException noGenerationLeft) {
-            refuse("the group has reached the limit on recoveries and re-creations: the next "
+            refuse("the group has been recovered or re-created too many times. Each time increases its generation"
+                    + " number, and the next "
                     + noGenerationLeft.getMessage());
         }
     }

@@ -17,7 +17,7 @@ final class Survivors {
         @Override
         public String toString() {
             return "ends at " + end + ", with commit index " + commit
-                    + (hasLoss ? " (reports lost-data)" : "");
+                    + (hasLoss ? " (this member reports the problem lost-data)" : "");
         }
     }
 

@@ -246,11 +246,12 @@ public final class GroupRecovery {
                 new EntryId(mark.id().term(), lastIndex));
         if (held.index() > 0 && !hasMovedOn && !isSuperseded
                 && range < Generations.range(hardState.term())) {
-            throw new IOException("group " + config.group() + " is in "
+            throw new IOException("group " + config.group()
+                    + " was re-created or recovered, and is now in "
                     + Generations.describe(Generations.range(hardState.term()))
-                    + ", but the state machine holds the state of an earlier group with this number, "
+                    + ". The state machine still holds the state of an earlier group with this number, from "
                     + Generations.describe(range)
-                    + ": move that state away, and start with an empty one");
+                    + ": move that state away, and start the group with an empty state machine");
         }
     }
 
@@ -346,14 +347,15 @@ public final class GroupRecovery {
     private void beginAnew(AppliedState held, String flaw) throws IOException {
         if (host == null || isOnlyVoter(host, held)) {
             throw new IOException(flaw + ". The group has no other member that could repair "
-                    + "this one: keep this member's files, and put back the state or the log that is missing."
-                    + " If those files are lost and another member leads, remove this member and add it again."
-                    + " If no member can become leader, recover the group on a member that has the data."
-                    + " Only if no member has the data, restore a backup into new directories");
+                    + "this one. Keep this member's files, and use the first remedy that applies. (1) If you still"
+                    + " have the missing files, put back the state machine's files or the WAL. (2) If those files"
+                    + " are lost and another member leads, remove this member and add it again."
+                    + " (3) If no member can become leader, recover the group on a member that has the data."
+                    + " (4) Only if no member has the data, restore a backup into new directories");
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
                 flaw + ". The other members will repair this one if they can elect a leader."
-                        + " Otherwise, put back the state or the log that is missing");
+                        + " If they cannot, put back the state machine's files or the WAL, whichever is missing");
         lacksState = held.index() <= lastIndex;
         if (!lacksState) {
             host.lost().accept(config.group());

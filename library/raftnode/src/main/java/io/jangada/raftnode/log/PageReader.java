@@ -48,7 +48,9 @@ public record PageReader(Group group, Inbox inbox, GroupStorage storage, StoredG
         }
         LOGGER.log(group.level(Level.ERROR, "old entries cannot be read"),
                 "old entries cannot be read, lagging members get a snapshot group="
-                        + group.id() + " index=" + from + " hint=\"check the disk\"",
+                        + group.id() + " index=" + from
+                        + " hint=\"this member failed to read old entries from its"
+                        + " WAL, so followers that need them get a snapshot instead. Check the disk\"",
                 failure);
         group.readFailed();
         compaction.force(applied);

@@ -132,7 +132,7 @@ final class MembershipSteps {
                     ? WAIT
                     : refused(ChangeRefusal.WOULD_LOSE_QUORUM, view,
                             "too few active voters: a membership change needs a majority of both the current and"
-                                    + " the future voters, but the leader heard from "
+                                    + " the future voters. The leader heard from "
                                     + active(view, then) + " of the future voters "
                                     + then + " and " + active(view, now) + " of the current voters "
                                     + now);

@@ -125,7 +125,8 @@ public final class SessionProposals<R> implements GroupPart {
                             + " after RaftHost.discard and a start with GroupStart.JOIN and an empty state machine group="
                             + group.id()
                             + " hint=\"this member did not apply some logged calls, because their sessions"
-                            + " count as expired under the current SessionLimits\"");
+                            + " count as expired under the current SessionLimits. Check that these limits are the"
+                            + " same as before the upgrade\"");
         }
         // The first attempt waits too: this member may still find limits in the entries that it has missed.
         long timeoutTicks = group.config().electionTimeoutTicks();

@@ -106,14 +106,15 @@ public final class Fence {
             return Optional.empty();
         }
         return Optional.of(
-                "this member has no log entries, and GroupStart.NEW cannot bootstrap a group that was"
+                "this member has no log entries and is waiting, because GroupStart.NEW cannot bootstrap a group that was"
                         + " recovered from quorum loss (recoveries: " + known.standing() + "). "
                         + (last.index() == 0
                                 ? ""
-                                : "If no leader repairs this member, destroy the group on this host and start it again first. ")
-                        + "To join the recovered group, have the leader add this member. If you have destroyed the group"
-                        + " on all hosts and want an empty"
-                        + " one, stop the group and call RaftHost.create with"
+                                : "A leader may repair this member. If none does, destroy the group on this host"
+                                        + " and start it again before you continue. ")
+                        + "To join the recovered group, have the leader add this member. You can instead start"
+                        + " over with an empty group, if you have already destroyed the group on all hosts. To do"
+                        + " so, stop the group and call RaftHost.create with"
                         + " generation " + (known.newest() + 1));
     }
 
@@ -176,7 +177,8 @@ public final class Fence {
                     "peer " + Long.toHexString(message.from()) + " has "
                             + Generations.describe(sent)
                             + " and this member has " + Generations.describe(range)
-                            + ", so they ignore each other: they run different groups under one group number. On"
+                            + ", so they ignore each other: they run different groups under one group number (the"
+                            + " generation increases when a group is re-created or recovered). On"
                             + " the host with the outdated group, export the group,"
                             + " destroy it, and start it with GroupStart.JOIN group=" + group.id());
         }

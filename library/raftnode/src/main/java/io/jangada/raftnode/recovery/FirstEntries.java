@@ -101,11 +101,12 @@ public final class FirstEntries {
     /* A plain retry would begin the next generation only on the founders whose list has changed. */
     private String adviceWithoutLeader() {
         boolean hasInitialState = Generations.range(group.status().term()) % 2 != 0;
-        return "If the group never accepted a write, "
+        return "If the group never accepted a write, you can re-create it. To do so, "
                 + (hasInitialState ? "first keep a copy of its initial state. Then " : "")
-                + "destroy the group on each initial member, call RaftHost.create on each with identical member lists"
+                + "destroy the group on each initial member. Next, call RaftHost.create on each of them with"
+                + " identical member lists"
                 + (hasInitialState ? ", the copied initial state" : "") + " and generation "
-                + (Generations.of(group.status().term()) + 1) + ", and start the group";
+                + (Generations.of(group.status().term()) + 1) + ". Finally, start the group";
     }
 
     /** Whether this member needs another answer of {@code peer}. */
@@ -152,7 +153,7 @@ public final class FirstEntries {
 
     private String describeOther(Collection<Long> voters) {
         return ("group %s was bootstrapped with the voters %s, but this member's configuration lists %s. If the"
-                + " others commit writes,"
+                + " other members are committing writes,"
                 + " destroy the group on this host, and start it with GroupStart.JOIN and an empty state. %s")
                 .formatted(group.id(), voters, group.status().confState().voters(),
                         adviceWithoutLeader());

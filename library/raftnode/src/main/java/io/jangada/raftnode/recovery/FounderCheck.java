@@ -53,7 +53,8 @@ public final class FounderCheck implements GroupPart {
         if (choice == Choice.SAME_GENERATION) {
             // All hosts have destroyed the group, and only this one had missed its election. With a loss, the Fence lets it follow.
             recovery.votingRight().lost(
-                    "the other initial members have re-created the group in a later generation");
+                    "the other initial members have destroyed and re-created the group, so the log of this member"
+                            + " is out of date");
         } else {
             recovery.inbox().fail(new AlreadyBegunException(explain(peer)));
         }
@@ -105,8 +106,9 @@ public final class FounderCheck implements GroupPart {
         long ownTerm = group.status().term();
         long newestTerm = founders().stream().mapToLong(id -> log(id).term()).reduce(ownTerm,
                 Math::max);
-        return ("member %x bootstrapped %s of group %s, but member %x runs %s, so this member cannot form a quorum. If the"
-                + " others have a leader, destroy this group on this host, and start it with"
+        return ("the members disagree on how the group was created or re-created, so this member cannot form a"
+                + " quorum: member %x bootstrapped %s of group %s, but member %x runs %s. If the other members"
+                + " have a leader, destroy this group on this host, and start it with"
                 + " GroupStart.JOIN and an empty state. To give up all data of the group instead, destroy it on each"
                 + " initial member, call RaftHost.create with generation %s there, and start it")
                 .formatted(group.memberId(), Generations.describe(Generations.range(ownTerm)),

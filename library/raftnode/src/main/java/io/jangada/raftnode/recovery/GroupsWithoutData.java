@@ -54,10 +54,11 @@ public final class GroupsWithoutData {
             withoutDataTicks.remove(group.id());
         } else if (withoutDataTicks.merge(group.id(), 1, Integer::sum) >= NO_DATA_TICKS) {
             group.inbox().fail(new IllegalStateException("group " + group.id()
-                    + " can never elect a leader among the configured members: all have discarded or lost"
-                    + " its data. If only the state machines' files are missing, put them back, and export the group."
-                    + " If the group has moved to other hosts, start it with GroupStart.JOIN. To re-create it"
-                    + " empty, destroy it on each host, and then start it with GroupStart.NEW"));
+                    + " can never elect a leader among the configured members, because all of them have discarded"
+                    + " or lost the group's data. Choose one remedy. (1) If only the state machines' files are"
+                    + " missing, put them back, and export the group."
+                    + " (2) If the group has moved to other hosts, start it with GroupStart.JOIN. (3) To start"
+                    + " over with an empty group, destroy it on each host, and then start it with GroupStart.NEW"));
         }
     }
 }

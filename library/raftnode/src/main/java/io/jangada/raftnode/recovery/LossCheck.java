@@ -123,8 +123,8 @@ public final class LossCheck {
     private void failIfConflictLasts(long peer, Run other) throws IOException {
         if (hasLasted(conflictSinceNanos, peer, CONFLICT_NANOS)) {
             throw new IOException(
-                    ("another process runs as member %x (start number %s): peer %x is receiving"
-                            + " messages from it. Two copies of one data directory must not run at the same time; stop one of them")
+                    ("another process runs as member %x (with a start count of %s), and is sending messages to"
+                            + " peer %x. Two copies of one data directory must not run at the same time; stop one of them")
                             .formatted(file.saved().identity.memberId(), other.number(), peer));
         }
     }
@@ -136,8 +136,9 @@ public final class LossCheck {
         }
         String dispute = ("this member or its peer runs on the wrong data directory: peer %x recorded a start of"
                 + " member %x that is missing from this data directory. Keep all directories. Find the member that"
-                + " is on the wrong directory, and restart it on the correct one, or on a new one if the correct"
-                + " one is lost. If that member is the peer and it stays down, restart this host")
+                + " is on the wrong directory, and restart that member on its correct directory. Use a new"
+                + " directory if the correct one is lost. If the peer was on the wrong directory and stays down,"
+                + " restart this host")
                 .formatted(peer, file.saved().identity.memberId());
         LOGGER.log(Level.WARNING, dispute);
         disputeSinceNanos.remove(peer);
@@ -206,8 +207,8 @@ public final class LossCheck {
                 decided.add(group.id());
                 if (scope.covers(group.id()) && !right.isAlone()) {
                     right.lost("group " + proof.id()
-                            + " is missing data that a peer saw earlier, so the whole"
-                            + " data directory counts as an older copy");
+                            + " is missing data that this member had earlier, according to a peer. The host"
+                            + " therefore assumes that its whole data directory is an old copy");
                 }
             }
         }
@@ -252,8 +253,9 @@ public final class LossCheck {
                         shared.about(group.id()).durable().index());
         if (!right.isAlone() || (hasGroup && file.saved().lostRuns.isEmpty())) {
             right.lost(
-                    ("peer %x recorded a start of this member (number %s) that is missing from the data directory"
-                            + " (now at start number %s), so the directory was emptied or replaced")
+                    ("the data directory was emptied or replaced. Members count their starts: peer %x recorded a"
+                            + " start of this member (number %s) that the directory has no record of. The count in"
+                            + " the directory is now %s")
                             .formatted(peer, run.number(), file.saved().run().number()));
         }
         return true;

@@ -79,7 +79,9 @@ public final class LossScope {
                     "this host has lost data before the upgrade. If one of its groups had moved away from its"
                             + " founders, the member may have voted before its repair: check that group for lost"
                             + " writes (docs/upgrading.md)"
-                            + " hint=\"the founders are the initial members of a group\"");
+                            + " hint=\"this concerns groups whose initial members (the founders) had been"
+                            + " replaced. The earlier release could let a member of such a group vote although it"
+                            + " had lost data\"");
         }
     }
 
@@ -192,7 +194,8 @@ public final class LossScope {
 
     /** What the user can do for a member that has a loss and no entries. */
     public static String adviceIfNew(long group) {
-        return ("Only if group %s has never run: stop it on each host, call RaftHost.declareNew(%<s),"
-                + " and start it again; or run jangada groups declare-new %<s").formatted(group);
+        return ("If you are sure that group %s has never run, stop it on each host, call RaftHost.declareNew(%<s),"
+                + " and start it again. You can make the same declaration with the command jangada groups"
+                + " declare-new %<s").formatted(group);
     }
 }

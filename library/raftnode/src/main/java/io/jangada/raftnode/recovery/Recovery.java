@@ -169,7 +169,7 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
     public void rivalHeard(Member leader, boolean knewLostRun) {
         if (knewLostRun && bindings.of(group.memberId()).equals(Binding.NONE)) {
             votingRight.lost(
-                    "peer %x leads the group, and knew this member when it ran on a different data directory"
+                    "this member used to run on a different data directory, according to the group's leader %x"
                             .formatted(leader.id()));
         }
         if (votingRight.isLeftBehind()) {
@@ -183,7 +183,8 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
                             + " on the other: it has the only copy of its writes. Then destroy this group there,"
                             + " start it with GroupStart.JOIN and an empty state, and let the leader add those"
                             + " members group={0,number,#}"
-                            + " hint=\"this is a split brain. Decide which side to keep, and take the steps on the side that you give up\"",
+                            + " hint=\"this is a split brain: two leaders accept writes independently. Decide"
+                            + " which side to keep. Export, destroy and rejoin only on the side that you give up\"",
                     group.id(), Long.toHexString(group.memberId()), Long.toHexString(leader.id()));
         }
     }

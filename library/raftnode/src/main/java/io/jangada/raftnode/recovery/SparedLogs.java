@@ -58,8 +58,8 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
                 && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
             strays.mark(List.of(id), Doubt.STRAY);
             group.votingRight()
-                    .lost(("peer %x has entries of the group, and knew this member when it ran on a different"
-                            + " data directory").formatted(peer));
+                    .lost(("this member used to run on a different data directory, according to peer %x, which has"
+                            + " log entries of the group").formatted(peer));
         }
     }
 }

@@ -69,11 +69,12 @@ final class StuckElection {
 
     private String advice() {
         return Generations.isPastStart(group.core().basicStatus().last())
-                ? ", as after their disks were put back to copies that were not made at the same moment."
-                        + " Keep all directories. If a member has started without its volume, and none of"
-                        + " its groups was repaired since, restart it on the volume. Otherwise continue the group with the state of the member"
-                        + " whose log ends with the highest term, and then the highest index. But a"
-                        + " higher term with a lower index may be a second history, so check the data first"
+                ? ". This can happen when their disks are restored from copies made at different times. Keep all"
+                        + " directories. First check whether a member was started without its data volume. Restart"
+                        + " such a member on its volume, but only if none of its groups has been repaired since."
+                        + " In all other cases, recover the group from the member with the latest log: compare the"
+                        + " last term first, and then the last index. A log with a higher term but a lower index"
+                        + " may have diverged, so check its data before you choose it"
                 : ". " + LossScope.adviceIfNew(group.id());
     }
 }

@@ -424,7 +424,8 @@ public final class VotingRight {
             answered.clear();
             majorityTicks = 0;
             log(Level.WARNING,
-                    "an operator has declared the group new; the member no longer waits for a repair",
+                    "an operator has declared that the group has never run, so this member no longer waits for a"
+                            + " leader to repair it",
                     "");
             advance();
         }

@@ -45,7 +45,7 @@ public record SessionRules(SessionLimits limits, boolean isLogged,
                             () -> new SessionCommand.Skipped(in.int64(), in.int64())));
         } catch (MalformedFieldException malformed) {
             throw new IOException(
-                    "the stored session table is corrupt: cannot decode its limits and skipped calls",
+                    "the stored session table is corrupt: cannot decode the record that holds the session limits",
                     malformed);
         }
     }

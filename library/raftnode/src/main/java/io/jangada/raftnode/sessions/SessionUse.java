@@ -87,8 +87,9 @@ public record SessionUse(Disk disk, Path directory, long group) {
         if (proven.isEmpty() && recorded.isPresent() && own == CommandForm.SESSIONS
                 && machine instanceof SessionStateMachine) {
             throw new IllegalArgumentException("the log of group " + group
-                    + " does not show whether the group has used sessions: start the group with the state machine"
-                    + " that it used last, call RaftNode.takeSnapshot, and then switch to the new state machine");
+                    + " does not show whether the group has used client sessions, so the host cannot check that"
+                    + " this state machine is compatible. First start the group with the state machine"
+                    + " that it used last, and call RaftNode.takeSnapshot. Then switch to the new state machine");
         }
     }
 

@@ -22,8 +22,8 @@ final class BadSaveException extends IOException {
 
     static BadSaveException withoutDirectory() {
         return new BadSaveException(
-                "DirectoryState.save deleted its target directory, and must create it again before it returns. If"
-                        + " another thread creates it, "
+                "DirectoryState.save deleted its target directory. The directory must exist when save() returns."
+                        + " If another thread re-creates the directory, "
                         + REMEDY);
     }
 

@@ -153,7 +153,8 @@ final class SaveHealth {
                 : logIfNew(shortage, Level.WARNING,
                         SaveSpace.shortage(String.join(" or ", purposes),
                                 Math.max(restartBytes, nextBytes), freeBytes)
-                                + ". If your save() creates hard links, RaftNode.takeSnapshot may free space");
+                                + ". If your save() creates hard links, the last saved state may keep deleted"
+                                + " files on disk, so calling RaftNode.takeSnapshot may free space");
     }
 
     private String logIfNew(@Nullable String before, Level level, String problem) {
@@ -204,9 +205,9 @@ final class SaveHealth {
                 .add(new MemberDetails.Problem(GroupProblem.SAVE_FAILED, why));
         if (applied.index() == 0 && !saves.reachesLog(0)) {
             saveFailed.accept("the last saved state is missing from " + saves.root()
-                    + ", so the member leaves the files that your DirectoryState works on untouched until a leader sends a"
-                    + " snapshot. If there is no leader, put the saved state back, or use those files as the"
-                    + " initial state of a new group");
+                    + ". The member waits for a snapshot from a leader, and does not touch the working files of"
+                    + " your DirectoryState until then. If there is no leader, put the saved state back, or use"
+                    + " the working files as the initial state of a new group");
         }
         Optional.ofNullable(flaw).ifPresent(saveFailed);
         Optional.ofNullable(failure)

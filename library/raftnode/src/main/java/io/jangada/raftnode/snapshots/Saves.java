@@ -137,7 +137,8 @@ public final class Saves {
                             + SaveSpace.shortage("copy its last saved state to " + target,
                                     neededBytes,
                                     freeBytes)
-                            + ", or implement DirectoryState.neverChanges");
+                            + ", or implement DirectoryState.neverChanges so that immutable files are hard-linked"
+                            + " instead of copied");
         } catch (InvalidFilesException | BadSaveException | NoSuchFileException e) {
             throw unusable(kept.set().directory(), e);
         }
@@ -152,11 +153,11 @@ public final class Saves {
                         ? ". " + SaveHealth.LINK_RULE
                                 + "; if your implementation overwrites such files, do not restart any other member"
                         : "")
-                + ". If the other members commit writes and their saved states are intact, discard the group on"
+                + ". Check that the other members commit writes and have intact saved states. If so, discard the group on"
                 + " this host, and start it with"
-                + " GroupStart.JOIN. Otherwise keep all files, and use the files that your DirectoryState works on as the"
-                + " initial state of a new group. If your state lives in memory, the only files are those of this"
-                + " saved state, which is missing the commands that were applied after it was saved",
+                + " GroupStart.JOIN. If not, keep all files, and use the working files of your DirectoryState as"
+                + " the initial state of a new group. An in-memory state has no working files. Its only copy on"
+                + " disk is this saved state, which is missing all commands applied since the save",
                 why);
     }
 

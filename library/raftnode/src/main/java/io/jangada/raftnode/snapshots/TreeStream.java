@@ -39,8 +39,8 @@ public final class TreeStream {
             List<Manifest.Item> items = Listing.of(state).items(0);
             if (items.size() == 1) {
                 LOGGER.log(Level.WARNING,
-                        "the directory with the initial state is empty, so starting the group will drop any"
-                                + " existing data of the DirectoryState directory="
+                        "the directory with the initial state is empty. When the group starts, your DirectoryState"
+                                + " will lose any data that it already has directory="
                                 + directory);
             }
             write(new FileTree(FileTree.REAL_DISK, state, items, false).withChecksums(() -> false),

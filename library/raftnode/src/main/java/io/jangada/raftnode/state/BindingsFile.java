@@ -68,8 +68,10 @@ public final class BindingsFile {
     /** Reads the file. Blocks. */
     public BindingsFile(Disk disk, Path directory, WalIdentity owner) throws IOException {
         file = new MirroredFile(disk, directory, NAME, owner, SECTOR_BYTES);
-        saved = file.read(Table::read, "this host cannot tell which of its peers were replaced:"
-                + " make sure that no replaced process or disk can come back into the cluster, and then move the file away");
+        saved = file.read(Table::read,
+                "this host cannot tell which of its peers were replaced. First make sure"
+                        + " that the old process or disk of a replaced peer cannot come back into the cluster. Then move"
+                        + " the file away, so that the host can start without it");
         tables = new ConcurrentHashMap<>(saved);
     }
 

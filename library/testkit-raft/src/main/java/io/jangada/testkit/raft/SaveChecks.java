@@ -113,9 +113,8 @@ final class SaveChecks implements DirectoryProbe.Listener {
         }
         if (comparesBytes && !again.contents().equals(saved.sample().contents())) {
             throw afterLoad(
-                    "calling save() again writes different contents than were loaded (if equal states can have"
-                            + " different bytes, call"
-                            + " RaftCluster.stopComparing)");
+                    "save() wrote files that differ from the loaded ones. If your format can write the same state"
+                            + " as different bytes, call RaftCluster.stopComparing");
         }
         again.load();
         checkReplay(saved.later());
@@ -169,7 +168,8 @@ final class SaveChecks implements DirectoryProbe.Listener {
             check.run();
         } catch (IOException mistake) {
             throw new AssertionError(
-                    "in group " + node.details().group() + ", the directory state of member "
+                    "in group " + node.details().group()
+                            + ", the DirectoryState implementation of member "
                             + node.status().memberId()
                             + " breaks its contract: " + mistake.getMessage(),
                     mistake);

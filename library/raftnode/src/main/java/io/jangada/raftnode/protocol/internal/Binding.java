@@ -63,7 +63,8 @@ public record Binding(EntryId at, long logId, long token, boolean owesVote) {
                     .map(in -> in.map(COUNT_MAX, () -> read(in))).orElse(Map.of());
         } catch (IllegalArgumentException | MalformedFieldException malformed) {
             throw new IOException(
-                    "the snapshot is malformed: cannot decode its record of the members that were repaired after a data loss",
+                    "the snapshot is malformed: cannot decode the metadata that lists which members rejoined after"
+                            + " losing their data",
                     malformed);
         }
     }

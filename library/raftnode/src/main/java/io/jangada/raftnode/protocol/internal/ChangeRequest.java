@@ -40,7 +40,7 @@ public record ChangeRequest(Verb verb, long leaving, long joining, List<HostPort
         if (verb == Verb.MOVE && leaving == joining) {
             throw new IllegalArgumentException(
                     "member " + Long.toHexString(leaving)
-                            + " cannot move to itself: the destination must have a"
+                            + " is both the source and the destination of the move: the destination must have a"
                             + " different member ID");
         }
         if (joining == 0 && verb != Verb.PROMOTE && verb != Verb.REMOVE) {

@@ -23,11 +23,12 @@ public enum CommandForm {
                             case BARE ->
                                 "without sessions: to add them, use SessionStateMachine.addedInVersion";
                             case SESSIONS ->
-                                "with client sessions since the group was created: keep using a SessionStateMachine, without"
-                                        + " addedInVersion. If another state machine wraps it, the wrapper must"
-                                        + " delegate isPersistent";
+                                "with client sessions since the group was created: keep using a"
+                                        + " SessionStateMachine, created without addedInVersion. If your own class"
+                                        + " wraps the SessionStateMachine, that class must delegate isPersistent to it";
                             case ADDED_SESSIONS ->
-                                "with sessions that were added later: keep using a SessionStateMachine, with addedInVersion";
+                                "with sessions that were added later: keep using a SessionStateMachine, and keep"
+                                        + " the call to SessionStateMachine.addedInVersion";
                         });
     }
 }
