@@ -108,7 +108,7 @@ public final class StartChecks {
 
     private static Finding loss(String what) {
         return Finding.warning("data", what,
-                "Check the disk. The member will start, set the corrupt data aside, and recover it from the other"
+                "Check the disk. The member will start, set that data aside, and recover it from the other"
                         + " members, which must be running.");
     }
 

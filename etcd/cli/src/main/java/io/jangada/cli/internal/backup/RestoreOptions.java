@@ -92,7 +92,7 @@ public final class RestoreOptions {
         try (FileChannel snapshot = FileChannel.open(file)) {
             if (new SnapshotContent(snapshot, snapshot.size()).isClosedByAMove()) {
                 StandardError.say(
-                        "Warning: the restored cluster will refuse writes. When the snapshot was taken, jangada"
+                        "Warning: the restored cluster may refuse writes. When the snapshot was taken, jangada"
                                 + " migrate had blocked writes, because a different cluster was accepting them"
                                 + " instead. If that other"
                                 + " cluster is permanently"

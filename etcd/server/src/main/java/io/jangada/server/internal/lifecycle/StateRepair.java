@@ -224,7 +224,7 @@ final class StateRepair {
             ending.leave(
                     new StartException(
                             ("member %x may have another history than the leader %x: their logs may"
-                                    + " have diverged. Either this member or a majority of the members was started"
+                                    + " have diverged. If so, either this member or a majority of the members was started"
                                     + " on the wrong data"
                                     + " directories. Check each member's volume. Keep this data directory in place"
                                     + " unless the other members have your data and accept writes. If they do,"

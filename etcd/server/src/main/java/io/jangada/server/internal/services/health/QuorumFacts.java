@@ -119,7 +119,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                     "The leader sends it the missing data automatically. Keep the other members running, and do"
                             + " not delete their data directories."));
             case STRAY -> Optional.of(Finding.problem(Check.VOTE,
-                    name + " does not vote: its log may have diverged from its peers' logs. Either this member or"
+                    name + " does not vote: its log may have diverged from its peers' logs. If so, either this member or"
                             + " its peers started with the wrong data directory",
                     "Do not delete any data directory. Check which volume each member has mounted, and restart the"
                             + " affected members with their original data directories."));

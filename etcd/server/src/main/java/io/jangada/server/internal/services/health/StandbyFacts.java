@@ -34,7 +34,8 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
     List<Finding> judge(String name) {
         if (hasEtcdGuard) {
             return List.of(Finding.warning(Check.STANDBY,
-                    "the users of this cluster have read-only roles. The roles were restored or imported from an"
+                    "the users of this cluster, except root, have read-only roles if authentication is enabled."
+                            + " The roles were restored or imported from an"
                             + " etcd standby, which jangada migrate had made read-only",
                     "If that standby's source cluster is lost, restore the users' original roles with: jangada migrate switch"
                             + " --without-source"

@@ -76,12 +76,13 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
             return Finding.warning(Check.ALARMS,
                     "an alarm of the unknown type " + alarm.getAlarmValue() + " is raised on "
                             + subject(alarm),
-                    "Run jangada alarm disarm.");
+                    "Resolve any other alarms first. Then run jangada alarm disarm, which clears all alarms.");
         }
         if (alarm.getMemberID() == NO_MEMBER) {
             return Finding.problem(Check.ALARMS,
                     fact + ": the alarm names no member, and the cluster refuses writes",
-                    "If you raised this alarm yourself, run jangada alarm disarm. Otherwise a corruption check"
+                    "If you raised this alarm yourself, resolve any other alarms first, and then run jangada alarm"
+                            + " disarm, which clears all alarms. If you did not, a corruption check"
                             + " found no majority with the same data: keep all data directories, and restore a backup.");
         }
         return Finding.problem(Check.ALARMS,
