@@ -41,7 +41,7 @@ class CheckpointCounterTest {
                 var joining = new LoggedProcess(home.resolve("2.log"))) {
             start(leader, 1, "none");
             assertCounts(leader, 1);
-            order(leader, "throw").says("save() failed");
+            order(leader, "throw").says("save() has failed");
             assertCounts(leader, 2);
             if (IS_FULL) {
                 leader.says("save is durable");

@@ -89,7 +89,7 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            throw new IOException("the state machine's save() failed", why);
+            throw new IOException("the state machine's save() has failed", why);
         }
 
         @Override

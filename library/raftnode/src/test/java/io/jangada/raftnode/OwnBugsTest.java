@@ -224,7 +224,7 @@ class OwnBugsTest {
         for (int i = 0; i < 30; i++) {
             propose("a");
         }
-        assertThat(told).containsExactly("the state machine's save() failed");
+        assertThat(told).containsExactly("the state machine's save() has failed");
         assertThat(counted(leader).failures).isEqualTo(1);
     }
 

@@ -73,7 +73,7 @@ final class SaveCall {
     }
 
     private static IOException failure(@Nullable Throwable own) {
-        return new IOException("the state machine's save() failed: " + own, own);
+        return new IOException("the state machine's save() has failed: " + own, own);
     }
 
     /** Waits for the files, and returns them without their checksums. One thread at a time. */

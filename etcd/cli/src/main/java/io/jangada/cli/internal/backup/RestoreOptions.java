@@ -92,11 +92,10 @@ public final class RestoreOptions {
         try (FileChannel snapshot = FileChannel.open(file)) {
             if (new SnapshotContent(snapshot, snapshot.size()).isClosedByAMove()) {
                 StandardError.say(
-                        "Warning: the restored cluster may refuse writes. When the snapshot was taken, jangada"
-                                + " migrate had blocked writes, because a different cluster was accepting them"
-                                + " instead. If that other"
-                                + " cluster is permanently"
-                                + " lost, start the restored members, and enable writes with:"
+                        "Warning: the restored cluster may refuse writes. The snapshot was taken during a"
+                                + " migration, and a different cluster may be accepting the writes, so keep"
+                                + " clients away from this one. If that other cluster is permanently lost, start"
+                                + " the restored members, and enable writes with:"
                                 + " jangada migrate switch --without-source --endpoints LOST --dest-endpoints"
                                 + " RESTORED (replace LOST and RESTORED with the endpoints of the two clusters)");
             }
