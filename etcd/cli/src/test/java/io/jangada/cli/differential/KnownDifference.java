@@ -54,8 +54,8 @@ enum KnownDifference {
         }
     },
     /** A hash at the compact revision. */
-    HASH_AT_COMPACTION("HashKV of the compact revision",
-            "`required revision has been compacted`",
+    HASH_AT_COMPACTION("HashKV at the revision of the last compaction",
+            "fails with `required revision has been compacted`",
             "returns the hash") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
@@ -76,8 +76,9 @@ enum KnownDifference {
         }
     },
     /** A put in a transaction for which both the key and the lease are missing. */
-    KEY_CHECKED_BEFORE_LEASE("Txn that puts a missing key with `ignore_value` and a missing lease",
-            "`key not found`", "`requested lease not found`") {
+    KEY_CHECKED_BEFORE_LEASE(
+            "Txn with a put that sets `ignore_value`, when neither the key nor the lease exists",
+            "fails with `key not found`", "fails with `requested lease not found`") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return call.request() instanceof TxnRequest
@@ -88,8 +89,8 @@ enum KnownDifference {
     },
     /** An error that 3.4 returns with its internal text. */
     ADMIN_ERRORS("HashKV without permission",
-            "returns the code `UNKNOWN` and the text `auth: ...`",
-            "returns the specific gRPC code and the text `etcdserver: ...`") {
+            "fails with the gRPC code `UNKNOWN` and a message of the form `auth: ...`",
+            "fails with the gRPC code that matches the error, and a message of the form `etcdserver: ...`") {
         @Override
         boolean covers(Call call, Answer etcd, Answer jangada) {
             return call.request() instanceof HashKVRequest && etcd.code() == Status.Code.UNKNOWN
@@ -97,7 +98,7 @@ enum KnownDifference {
         }
     },
     /** Calls to the lease service without a valid token, which 3.4 accepts. */
-    LEASES_OF_NOBODY("Lease service without a valid token",
+    LEASES_OF_NOBODY("a lease request without a valid auth token",
             "serves the request, unless it involves keys",
             "refuses the request") {
         @Override
@@ -120,9 +121,10 @@ enum KnownDifference {
     /** Empty ranges. The test does not send them. */
     RANGES_OF_NO_KEYS,
     /** Permissions for an empty range. The test does not grant them. */
-    PERMISSION_OF_NO_KEYS("RoleGrantPermission with `range_end` not after `key`",
-            "grants it",
-            "`invalid auth management`"),
+    PERMISSION_OF_NO_KEYS(
+            "RoleGrantPermission for an empty range, whose `range_end` is not after `key`",
+            "grants the permission",
+            "fails with `invalid auth management`"),
     /** Two permissions with the same first key. The test does not grant them. */
     PERMISSIONS_OF_ONE_KEY,
     /** Nested transactions. Only root sends them. */
@@ -131,23 +133,24 @@ enum KnownDifference {
             "checks the permissions at every level"),
     /** Transactions that put keys with leases. Only root sends them. */
     TXN_PUTS_WITH_LEASES("Txn that puts a key with a lease",
-            "checks the permission for this key",
-            "checks it for all keys of the lease, as Put does"),
+            "requires permission only for that key",
+            "also requires permission for all keys attached to the lease, as Put does"),
     /** Watches from a compact revision at which their key was deleted. The test does not open them. */
-    DELETED_AT_COMPACTION("Watch from the compact revision, of a key deleted there",
-            "omits the deletion (before 3.4.34)",
-            "sends the deletion"),
+    DELETED_AT_COMPACTION(
+            "Watch that starts at the revision of the last compaction, if that revision deleted a watched key",
+            "omits the delete event (before 3.4.34)",
+            "sends the delete event"),
     /** The revision in the confirmation of a watch that starts in the past. The test does not compare it. */
     CREATED_IN_THE_PAST,
     /** Unknown enum values. The test does not send them. */
     UNKNOWN_ENUMS("Range with an unknown sort order or target",
             "the server crashes",
-            "`invalid sort option`"),
+            "fails with `invalid sort option`"),
     /**
      * A transaction that deletes a key and then keeps its value or lease. The test does not send it, because it crashes the server of 3.4.
      */
     DELETED_AND_PUT("Txn that deletes a key, then puts it with `ignore_value` or `ignore_lease`",
-            "the server crashes", "`key not found`"),
+            "the server crashes", "fails with `key not found`"),
     /**
      * etcd keeps a watch that a compaction has ended until the client cancels it. Meanwhile it refuses the ID, and 3.7 ignores requests for
      * progress. The test cancels such a watch at etcd alone.
