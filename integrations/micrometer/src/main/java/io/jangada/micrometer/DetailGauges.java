@@ -49,8 +49,7 @@ final class DetailGauges implements RaftObserver {
             Gauge.builder(PROBLEM, node,
                     one -> one.details().problems().stream()
                             .anyMatch(problem -> problem.kind().equals(kind)) ? 1 : 0)
-                    .tags(tags.and("kind", kind))
-                    .description("1 if the member has the problem that the kind tag names")
+                    .tags(tags.and("kind", kind)).description("Whether the member has this problem")
                     .register(registry);
         }
         node.addObserver(this);

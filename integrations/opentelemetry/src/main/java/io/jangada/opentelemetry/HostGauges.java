@@ -19,11 +19,10 @@ public final class HostGauges implements AutoCloseable {
         Attributes member = Attributes.builder().put("jangada.member", host.memberId()).build();
         var running = gauge(meter, "running", "Groups that run on this host");
         var leading = gauge(meter, "leading", "Groups that this member leads");
-        var leaderless = gauge(meter, "leaderless", "Groups in which this member has no leader");
-        var awake = gauge(meter, "awake",
-                "Groups that are not asleep; idle groups sleep to save heartbeats");
+        var leaderless = gauge(meter, "leaderless", "Groups in which this member knows no leader");
+        var awake = gauge(meter, "awake", "Groups that tick");
         var abstaining = gauge(meter, "abstaining", "Groups in which this member may not vote yet");
-        var failed = gauge(meter, "failed", "Groups that stopped because of a failure");
+        var failed = gauge(meter, "failed", "Groups that a failure has stopped");
         callback = meter.batchCallback(() -> {
             HostStatus status = host.status();
             running.record(status.groups(), member);

@@ -204,7 +204,7 @@ class DataViewTest {
         assertThat(page.locator(".heads")).containsText("30,010 keys");
         assertThat(row(page, "small/")).hasText("small/225 B");
         assertThat(row(page, "flat/")).containsText("30,000about 439 KiBbased on 100 keys");
-        assertThat(row(page, "large/")).containsText("from 1 key"); // Six exceed one answer.
+        assertThat(row(page, "large/")).containsText("based on 1 key"); // Six exceed one answer.
         assertThat(page.locator(".node button .key"))
                 .hasText(new String[]{"flat/", "large/", "small", "small/", "small0"});
         List<JsonObject> ranges = new ArrayList<>();

@@ -73,8 +73,8 @@ public record NewGroups(OpenHost host) {
         if (!silent.isEmpty()) {
             throw refusal(group,
                     "hosts " + hex(silent) + " did not respond, and may have the group's data."
-                            + " Make sure that those hosts are running a release newer than 0.5.0, or remove them"
-                            + " from all groups");
+                            + " Start those hosts, and upgrade any that run release 0.5.0 or older. Only if a host"
+                            + " is permanently lost, remove it from all groups");
         }
         return new Declaration(planId(group, generation, answers), generation,
                 founders(group, answers), ids(answers, GroupHistory::waits),

@@ -268,7 +268,7 @@ public final class RecoveryPlanner {
                     + survivors
                     + ". A member with the problem lost-data may still have the most data. First check whether a"
                     + " host was started without its data volume. Restart such a host on its volume, but only if"
-                    + " none of its groups has been repaired since. Keep both the volume and the directory that"
+                    + " none of its groups has been repaired or declared new since. Keep both the volume and the directory that"
                     + " the host used instead. In all other cases, check which members have your data. Then stop"
                     + " the group or the host on the other members, and plan again");
         } else if (best != own.memberId()) {

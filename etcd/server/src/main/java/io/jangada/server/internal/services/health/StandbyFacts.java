@@ -50,7 +50,7 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
         return lag.get().compareTo(LAG_MAX) < 0
                 ? List.of()
                 : List.of(Finding.warning(Check.STANDBY,
-                        name + " belongs to a standby cluster. Its data was last confirmed to match the source cluster "
+                        name + " belongs to a standby cluster. It was last known to be up to date with the source cluster "
                                 + Spans.text(lag.get()) + " ago",
                         START + " If the output shows no lag, check that this member's clock matches the clock of"
                                 + " the machine that runs jangada migrate follow."));

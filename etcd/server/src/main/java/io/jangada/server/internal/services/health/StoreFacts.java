@@ -82,7 +82,7 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
             return Finding.problem(Check.ALARMS,
                     fact + ": the alarm names no member, and the cluster refuses writes",
                     "If you raised this alarm yourself, resolve any other alarms first, and then run jangada alarm"
-                            + " disarm, which clears all alarms. If you did not, a corruption check"
+                            + " disarm, which clears all alarms. If you did not raise this alarm, a corruption check"
                             + " found no majority with the same data: keep all data directories, and restore a backup.");
         }
         return Finding.problem(Check.ALARMS,
