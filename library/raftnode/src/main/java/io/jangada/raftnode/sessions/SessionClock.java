@@ -51,7 +51,7 @@ public final class SessionClock {
                                 + Long.toHexString(member));
             } else {
                 LOGGER.log(levels.of(Level.INFO, "clock is no longer ahead", group),
-                        "this member's clock is no longer ahead, so it accepts session requests again group="
+                        "this member's clock is no longer ahead of its peers' clocks, so it accepts session requests again group="
                                 + group
                                 + " member=" + Long.toHexString(member));
             }

@@ -28,7 +28,8 @@ final class SourceClients {
         }
         if (unknownCount > 0) {
             progress.say(unknownCount
-                    + " of the source's members do not serve /metrics, so they may still have clients.");
+                    + " of the source's members do not serve /metrics, so their clients cannot be counted. They"
+                    + " may still have clients.");
         }
         progress.say(
                 "Move every client off the source. A client that stays there would believe that it still holds its"
