@@ -45,7 +45,7 @@ final class SmallTls extends InputStream {
         }
         if (!"h2".equals(engine.getApplicationProtocol())) {
             throw new IOException(
-                    "the server did not select HTTP/2 in the TLS handshake; retrying the health check with the regular client");
+                    "the server did not select HTTP/2 in the TLS handshake; falling back to the full health check");
         }
     }
 

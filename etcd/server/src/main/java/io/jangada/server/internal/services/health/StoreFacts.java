@@ -81,9 +81,8 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
         if (alarm.getMemberID() == NO_MEMBER) {
             return Finding.problem(Check.ALARMS,
                     fact + ": the alarm names no member, and the cluster refuses writes",
-                    "If you raised this alarm yourself, resolve any other alarms first, and then run jangada alarm"
-                            + " disarm, which clears all alarms. If you did not raise this alarm, a corruption check"
-                            + " found no majority with the same data: keep all data directories, and restore a backup.");
+                    "Keep all data directories. Unless you raised this alarm yourself, a corruption check found no"
+                            + " majority with the same data: in that case, restore a backup.");
         }
         return Finding.problem(Check.ALARMS,
                 fact + ": its data differs from the other members' data",
