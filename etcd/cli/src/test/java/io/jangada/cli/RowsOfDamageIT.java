@@ -62,7 +62,7 @@ class RowsOfDamageIT {
         damaged.kill();
         LogSegment.last(damaged).flipABit();
         assertThat(scene.doctorServer(scene.hostOf(damaged)).output())
-                .containsPattern("warning +data +the log is damaged");
+                .containsPattern("warning +data +the log is corrupt");
         startAndAwaitRepair(cluster, damaged);
         writers.awaitMore(500);
 

@@ -46,7 +46,7 @@ public record WalOpener(Disk disk, Path directory, WalConfig config, WalIdentity
             LOGGER.log(Level.ERROR,
                     "the log was damaged and is set aside, the peers repair this member segments="
                             + count
-                            + " hint=\"this member starts with an empty WAL, and waits for a leader to repair it."
+                            + " hint=\"this member waits for a leader to repair it."
                             + " The corrupt WAL files are kept; check the disk\"",
                     damaged);
             return openOnce();
