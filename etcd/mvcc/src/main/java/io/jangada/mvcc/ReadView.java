@@ -215,7 +215,7 @@ public final class ReadView implements AutoCloseable {
                 Version version = Version.decode(rows.value());
                 if (!version.link().id().row().equals(rows.key())) {
                     throw new CorruptStoreException(
-                            "a put or delete is stored under the wrong revision in the database: "
+                            "the database stores a write under the wrong revision: "
                                     + version.link().id());
                 }
                 visit(bump.takeBefore(rows.key()), visitor);
