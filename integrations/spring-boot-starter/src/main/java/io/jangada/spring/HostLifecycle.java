@@ -74,8 +74,10 @@ final class HostLifecycle
         if (lateUsers.isEmpty()) {
             host.close();
         } else {
-            LOGGER.log(Level.INFO, "the member runs until Spring has destroyed the beans {0},"
-                    + " because their destroy methods may use it", lateUsers);
+            LOGGER.log(Level.INFO,
+                    "delaying the shutdown of the Raft member until Spring has destroyed these"
+                            + " beans, whose destroy methods may still need the member: {0}",
+                    lateUsers);
         }
         isRunning = false;
     }

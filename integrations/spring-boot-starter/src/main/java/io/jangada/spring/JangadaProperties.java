@@ -50,7 +50,8 @@ public record JangadaProperties(long clusterId, long memberId, @DefaultValue("")
         Map<Long, String> sorted = new TreeMap<>(members);
         members = Collections.unmodifiableMap(sorted);
         require(clusterId != 0, "set jangada.cluster-id to a number that all members share");
-        require(memberId != 0, "set jangada.member-id to this member's own number");
+        require(memberId != 0,
+                "set jangada.member-id to a non-zero number that is unique to this member");
         require(!directory.isBlank(),
                 "set jangada.directory to a directory for this member's data");
         require(sorted.containsKey(memberId), "set jangada.members." + memberId

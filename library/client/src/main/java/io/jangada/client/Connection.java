@@ -120,7 +120,7 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
             end(Failure.REJECTED,
                     "the host uses protocol version " + accepted.version()
                             + ", but this client supports versions " + ClientMessage.VERSION_MIN
-                            + " to " + ClientMessage.VERSION);
+                            + " to " + ClientMessage.VERSION + "; upgrade the older one");
             return;
         }
         welcome = accepted;

@@ -176,7 +176,7 @@ final class GroupVerdict {
         }
         if (!isSameGeneration(voter, latest)) {
             return Optional.of(
-                    "belongs to a different generation of the group, which was recreated, restored or recovered");
+                    "has data from a different history of the group, because the group was recreated, restored or recovered");
         }
         if (!voter.status().votes()) {
             return Optional.of("does not vote until its peers confirm that it has lost no data");
@@ -232,7 +232,8 @@ final class GroupVerdict {
                 members.entrySet().stream()
                         .map(one -> "members " + one.getValue() + " have " + one.getKey())
                         .collect(Collectors.joining(", ", "",
-                                "; these are separate histories of the group, and each may have writes that the others do not have"))));
+                                "; each generation is a separate history of the group, and may have writes that"
+                                        + " the others do not have"))));
     }
 
     /** A member without a state has no generation yet: it joins, or has begun again on an empty disk. It will take the leader's. */

@@ -32,7 +32,7 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
         if (!silent.isEmpty()) {
             throw refusal(
                     "a host that did not respond may have data of the group: "
-                            + Surveyor.describe(silent));
+                            + Surveyor.describe(silent) + ". Retry when that host is reachable");
         }
         Declaration plan = planOn(founder());
         Set<Long> asked = new TreeSet<>(plan.hosts());
@@ -41,7 +41,8 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
                 Declaration apart = planOn(id);
                 if (!apart.founders().isEmpty()) {
                     throw refusal(
-                            "a separate set of initial members has also bootstrapped the group: "
+                            "the group was bootstrapped twice, by separate sets of members. Check the initial"
+                                    + " members configured on these hosts: "
                                     + apart.founders().stream().map(Long::toHexString).toList());
                 }
                 asked.addAll(apart.hosts());
@@ -49,8 +50,7 @@ record RemoteDeclaration(RaftClient client, long group, GroupSurvey survey, List
         }
         if (plan.waiting().isEmpty()) {
             throw refusal(
-                    "the declaration would change nothing. It only unblocks initial members that stopped voting"
-                            + " after a data loss, and none of the running ones is in that state");
+                    "there is nothing to do, because no running initial member has stopped voting after a data loss");
         }
         return new PlannedDeclaration(plan, asked);
     }

@@ -32,12 +32,13 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
                         .thenComparing(RaftStatus::memberId, Comparator.reverseOrder()))
                 .orElseThrow(
                         () -> refusal(
-                                "cannot be recovered, because no responding member has its data"));
+                                "cannot be recovered, because none of the members that responded has the group's"
+                                        + " data: check that all surviving members are running and reachable"));
         if (best.stopped()) { // After a recovery, a plan of an old member would give that recovery up.
             throw refusal("has stopped on member " + Long.toHexString(best.memberId())
-                    + ", which has the latest log among the responding members. First check the problem that the"
-                    + " stopped member reports. Then either start the group on all surviving members, or specify"
-                    + " which member the recovery should use");
+                    + ", so no recovery was planned. That member has the newest log of those that responded: check"
+                    + " the problem that it reports. Then start the group on all surviving members, or specify the"
+                    + " member to recover from");
         }
         return plan(best.memberId());
     }
@@ -48,8 +49,8 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
         if (outcome instanceof Outcome.Failed(Failure failure, String why)) {
             throw failure.leavesDoubt()
                     ? new AdminException(Failure.UNREACHABLE, why
-                            + "; retry with a timeout that is long enough for planning. Allow three election"
-                            + " timeouts, plus the group's proposal timeout, plus 3 s")
+                            + "; retry, and allow enough time to plan the recovery. Set the timeout to at least"
+                            + " the sum of three election timeouts, the group's proposal timeout and 3 s")
                     : new AdminException(failure, why);
         }
         return AdminClient.decode(outcome,
@@ -78,12 +79,13 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
         if (verdict.leader().isPresent()) {
             throw refusal(
                     "cannot be recovered while member " + Long.toHexString(survey.leaderId(group))
-                            + " leads it: remove or replace lost members instead");
+                            + " leads it: recovery is only for a group that has lost its quorum. Remove or replace"
+                            + " the lost members instead");
         }
         if (verdict.spareCount().orElse(-1) >= 0) {
             throw refusal(
-                    "cannot be recovered while a majority of its voters is running:"
-                            + " if they elect no leader, check their addresses and the network");
+                    "cannot be recovered while a majority of its voters is running. If the voters fail to elect a"
+                            + " leader, check their addresses and the network");
         }
     }
 

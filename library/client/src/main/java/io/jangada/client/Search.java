@@ -104,7 +104,8 @@ final class Search {
                 ? new CallResult.Refused(Refusal.NO_SUCH_GROUP,
                         "no known host serves group " + route.group() + (retired.isEmpty()
                                 ? ""
-                                : "; these former members are unreachable, and are assumed to be shut down for good: "
+                                : "; the client cannot reach these former members, and assumes that they were"
+                                        + " permanently shut down: "
                                         + retired))
                 : new CallResult.Refused(Refusal.UNAVAILABLE,
                         groupFailure.isEmpty() || groupFailure.equals(explanation)

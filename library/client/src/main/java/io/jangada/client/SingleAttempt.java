@@ -17,7 +17,7 @@ final class SingleAttempt implements Pending {
         attempt = new Attempt(host, route, operation, (ignored, answer) -> {
             outcome.complete(answer);
             ended.accept(new CallResult.Unknown(
-                    "the request has finished; its result is reported separately"));
+                    "internal placeholder: the caller has already received the result of this request"));
         });
     }
 

@@ -177,7 +177,8 @@ class GroupVerdictTest {
             assertThat(verdict().problems()).map(GroupProblem::kind)
                     .contains(GroupProblem.GENERATIONS_DIFFER);
             assertOnlyMissing(
-                    "voter 3 belongs to a different generation of the group, which was recreated, restored or recovered");
+                    "voter 3 has data from a different history of the group, because the group was recreated,"
+                            + " restored or recovered");
         }
     }
 

@@ -52,7 +52,7 @@ function cell(log, scale, at) {
 
 /** @param {Progress} progress */
 function replication({state, match, next, inflight, paused}) {
-  return h("div", {class: "progress", title: "The leader's replication progress for this member"},
+  return h("div", {class: "progress", title: "How far the leader has replicated its log to this member"},
     `${state.toLowerCase()}: match ${number(match)}, next ${number(next)}, ${number(inflight)} in flight${paused ? ", paused" : ""}`);
 }
 

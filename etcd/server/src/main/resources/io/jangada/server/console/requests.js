@@ -114,7 +114,7 @@ export function requests(about, open, explain) {
       await trying(() => follow(write), {plays})();
     } else if (awaited && Date.now() > awaited.until) {
       awaited = null;
-      explain("Timed out: this member received no write that you have permission to see.");
+      explain("Timed out waiting for a write to this member. Only writes that you have permission to see are shown.");
     }
   }
 

@@ -45,6 +45,7 @@ public enum Failure {
     static Failure of(int code) {
         return Arrays.stream(values()).filter(one -> one.code == code).findFirst()
                 .orElseThrow(() -> new MalformedFieldException(
-                        "the response has the unknown failure code " + code));
+                        "malformed response, or one from a newer host: unknown failure code "
+                                + code));
     }
 }

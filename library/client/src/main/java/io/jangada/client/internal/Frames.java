@@ -76,11 +76,12 @@ public final class Frames extends MessageToMessageCodec<ByteBuf, ClientMessage> 
         int expected = frame.readInt();
         Bytes encoded = Bytes.wrap(ByteBufUtil.getBytes(frame));
         if (checksum(encoded) != expected) {
-            throw new CorruptedFrameException("a received frame has a wrong checksum");
+            throw new CorruptedFrameException(
+                    "corrupt data on the connection: a received frame has a wrong checksum");
         }
         out.add(TABLE.decode(encoded)
                 .orElseThrow(() -> new CorruptedFrameException(
-                        "a received frame holds an unknown or malformed message")));
+                        "protocol error: a received frame holds an unknown or malformed message")));
     }
 
     static int checksum(Bytes bytes) {

@@ -36,7 +36,8 @@ public sealed interface Operation {
                     in.sizedBytes(), in.hasMore() ? in.int64() : 0);
             case 5 -> new Admin(in.sizedBytes());
             default -> throw new MalformedFieldException(
-                    "the request has the unknown operation type " + kind);
+                    "malformed request, or one from a newer client: unknown operation type "
+                            + kind);
         };
     }
 

@@ -21,7 +21,7 @@ public sealed interface Outcome {
             case 2 -> new Done(in.int64(), in.sizedBytes());
             case 3 -> new Failed(Failure.of(in.int8()), in.sizedBytes().toUtf8());
             default -> throw new MalformedFieldException(
-                    "the response has the unknown result type " + kind);
+                    "malformed response, or one from a newer host: unknown result type " + kind);
         };
     }
 

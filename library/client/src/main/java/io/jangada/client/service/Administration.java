@@ -158,7 +158,8 @@ final class Administration {
                     .reason() == ChangeRefusal.NOT_CAUGHT_UP ->
                 new Outcome.Failed(Failure.INVALID,
                         refused.explanation()
-                                + ": check its address, start the group there with GroupStart.JOIN and retry, or remove the member");
+                                + ": check that member's address, start the group on its host with"
+                                + " GroupStart.JOIN, and retry. Alternatively, remove the member");
             case ChangeResult.Refused refused ->
                 new Outcome.Failed(refused.reason().mayRetry() ? Failure.REFUSED : Failure.INVALID,
                         refused.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": "

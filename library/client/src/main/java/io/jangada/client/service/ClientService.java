@@ -199,8 +199,9 @@ public final class ClientService implements AutoCloseable {
         private HostPort atSamePort(Member member) {
             if (member.addresses().isEmpty() || listen.port() == 0) {
                 throw new IllegalStateException(
-                        "cannot derive the member's client address, because it has no peer address or this service"
-                                + " listens on port 0; set ClientService.Builder.addresses");
+                        "cannot determine the member's client address: either the member has no peer address, or"
+                                + " this service listens on port 0. Set the client addresses with"
+                                + " ClientService.Builder.addresses");
             }
             return new HostPort(member.addresses().getFirst().host(), listen.port());
         }

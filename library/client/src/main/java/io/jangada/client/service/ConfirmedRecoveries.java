@@ -39,7 +39,9 @@ final class ConfirmedRecoveries {
     CompletableFuture<Outcome> confirm(long group, PlanId confirmed) {
         if (confirmed.member() != host.memberId()) {
             return failed(Failure.INVALID,
-                    "the recovery plan " + confirmed + " was made for a different member");
+                    "the recovery plan " + confirmed
+                            + " was made for a different member: check the plan ID and"
+                            + " the address of the host");
         }
         if (!busyGroups.add(group)) {
             return failed(Failure.REFUSED,

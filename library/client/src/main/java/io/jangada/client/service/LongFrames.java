@@ -91,7 +91,8 @@ final class LongFrames extends ByteToMessageDecoder {
         dropped = null;
         if (ended != null) {
             if ((int) crc.getValue() != expectedChecksum) {
-                throw new CorruptedFrameException("a received frame has a wrong checksum");
+                throw new CorruptedFrameException(
+                        "corrupt data on the connection: a received frame has a wrong checksum");
             }
             context.fireUserEventTriggered(ended);
         }

@@ -28,7 +28,7 @@ final class ServedGroups {
     void add(ServedGroup<?> group) {
         if (!group.sessions().runsOn(settings.clusterId(), settings.memberId())) {
             throw new IllegalArgumentException(
-                    "the node runs on a different RaftHost than this service, which belongs to member "
+                    "this ClientService cannot serve a node of a different RaftHost: pass a node of member "
                             + Long.toHexString(settings.memberId()));
         }
         long id = group.sessions().group();

@@ -146,8 +146,9 @@ final class MessageDecoder {
             }
             if (entry.term() < termBefore || entry.term() > term || entry.term() == 0) {
                 throw new MalformedMessageException("entries.term",
-                        "an entry of term " + entry.term() + " cannot follow one of term "
-                                + termBefore + " in a message of term " + term);
+                        "an entry has term " + entry.term()
+                                + ", which is out of order: the previous entry has term "
+                                + termBefore + ", and the message has term " + term);
             }
             indexBefore = entry.index();
             termBefore = entry.term();

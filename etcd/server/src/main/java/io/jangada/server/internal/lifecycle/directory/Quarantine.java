@@ -88,7 +88,7 @@ public final class Quarantine implements RebuildSteps {
         };
         if (!isReliable) {
             throw new IOException("the database in " + directory.resolveSibling("")
-                    + " is not reliable: the member was about to rebuild it from the other members. Use a"
+                    + " is not reliable: the member had marked this database to be replaced with data from its peers. Use a"
                     + " different member's data, or a backup");
         }
     }
@@ -130,7 +130,8 @@ public final class Quarantine implements RebuildSteps {
                     ? Wal.setAside(new FileDisk(), walDirectory)
                     : 0;
             LOGGER.warn(
-                    "this member's state and log are set aside (renamed), and it will be rebuilt from the other members"
+                    "moved this member's database and log aside. The member will rebuild its data from the other"
+                            + " members automatically"
                             + " directory={} segments={}",
                     directory, segments);
             record(step == Step.LEFT ? Step.REBUILDS : Step.UNPROVEN, peerUrls);
@@ -141,10 +142,11 @@ public final class Quarantine implements RebuildSteps {
     public void setStateAside(Map<Long, List<String>> urls) throws IOException {
         setAside("db");
         LOGGER.warn(
-                "the state is set aside and will be rebuilt from snapshots and log, here or on other members"
+                "the state is set aside: this member's database is corrupt, and was renamed"
                         + " directory={} hint=\"{}\"",
-                directory, "the corrupt database was renamed, and the"
-                        + " member rebuilds it automatically; check the disk");
+                directory,
+                "check the disk. The member rebuilds the database automatically, from its own snapshots"
+                        + " and log or from the other members");
         record(step == Step.UNPROVEN ? step : Step.REBUILDS, urls);
     }
 
@@ -158,8 +160,8 @@ public final class Quarantine implements RebuildSteps {
     private String read() throws IOException {
         String text = file.load().orElseThrow(
                 () -> new IOException(file.path()
-                        + " is damaged, and so is its copy (the .copy file next to it), so the member cannot tell"
-                        + " whether a rebuild of its data is unfinished: see docs/server/troubleshooting.md"));
+                        + " is damaged, and so is its copy (the .copy file next to it). The member needs this file"
+                        + " to know whether it was rebuilding its data when it stopped: see docs/server/troubleshooting.md"));
         List<String> lines = text.lines().toList();
         step = Stream.of(Step.values()).filter(one -> one.line.equals(lines.getFirst())).findAny()
                 .orElseThrow(() -> new IOException(file.path() + " contains \"" + lines.getFirst()

@@ -115,7 +115,8 @@ public final class ClientPorts implements AutoCloseable {
             LOGGER.info(
                     "clients may have {} connections, not {}: the process may open {} files hint=\"{}\"",
                     possible, wanted, descriptors.max(),
-                    "raise the open file limit (LimitNOFILE) to allow as many connections as --max-client-connections");
+                    "the open file limit is too low for --max-client-connections, so the member accepts fewer"
+                            + " connections; raise the limit (LimitNOFILE)");
         }
     }
 

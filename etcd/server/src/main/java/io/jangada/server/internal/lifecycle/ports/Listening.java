@@ -95,7 +95,8 @@ public record Listening(SocketAddress address, Class<? extends ServerChannel> ch
         try {
             if (!Files.readAttributes(socket, BasicFileAttributes.class,
                     LinkOption.NOFOLLOW_LINKS).isOther()) {
-                throw new BindException(socket + " exists and is not a socket");
+                throw new BindException(socket
+                        + " exists and is not a socket: choose a different path for the Unix socket");
             }
         } catch (NoSuchFileException free) {
             return false;

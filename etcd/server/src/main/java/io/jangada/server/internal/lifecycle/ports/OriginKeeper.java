@@ -51,9 +51,9 @@ public final class OriginKeeper implements Admission {
         Optional<Origin> theirs = Origin.decode(credential);
         if (theirs.isEmpty()) {
             return new Refused(
-                    ("member %x cannot verify that member %x belongs to the same cluster. The second member runs a"
-                            + " later version: upgrade the first member")
-                            .formatted(self, peer));
+                    ("member %x cannot verify that member %x belongs to the same cluster, because member %x runs a"
+                            + " later version: upgrade member %x")
+                            .formatted(self, peer, peer, self));
         }
         try {
             return verdict(origin().meet(self, peer, theirs.get(), random.nextLong()));

@@ -98,8 +98,9 @@ public final class EtcdRollback {
         if (!disk.exists(etcd)) {
             throw new StartException(
                     "cannot roll back, because etcd's original data is not in " + etcd
-                            + ": save a snapshot, and restore that one file on every etcd member. For etcd 3.4 to"
-                            + " 3.6, save it with --for-older-etcd: see docs/server/moving.md#by-a-snapshot");
+                            + ": save a snapshot instead, and restore the same snapshot on every etcd member. For"
+                            + " etcd 3.4 to 3.6, save the snapshot with --for-older-etcd: see"
+                            + " docs/server/moving.md#by-a-snapshot");
         }
         places.requireEtcdLog(etcd);
         requireOwn(etcd, memberId);

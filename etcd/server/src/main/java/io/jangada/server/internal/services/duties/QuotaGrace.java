@@ -81,8 +81,8 @@ public final class QuotaGrace {
             LOGGER.warn(
                     "the quota is too small for the uncompressed size of the database. Since the upgrade, the"
                             + " quota counts uncompressed bytes. Writes are still accepted for now. Raise"
-                            + " --quota-backend-bytes on all members to the wanted-quota-bytes value, or compact"
-                            + " the history until half of the quota is free"
+                            + " --quota-backend-bytes on all members to the wanted-quota-bytes value."
+                            + " Alternatively, compact the history until half of the quota is free."
                             + " quota-size-bytes={} db-size-in-use-bytes={} wanted-quota-bytes={}",
                     member.config().quotaBackendBytes(), member.store().dbSizeInUseBytes(),
                     wantedBytes);
@@ -124,9 +124,9 @@ public final class QuotaGrace {
                     @Override
                     public void done(MessageLite response, long revision) {
                         LOGGER.info(
-                                "the quota counts uncompressed bytes from now on. To keep accepting writes after"
-                                        + " the upgrade, the database may temporarily exceed the quota, up to this"
-                                        + " size: grace-bytes={}",
+                                "after this upgrade, the database quota counts uncompressed bytes. The database"
+                                        + " may temporarily exceed the quota, so that writes can continue. The"
+                                        + " temporary limit is grace-bytes={}",
                                 next.getAsLong());
                         start();
                     }

@@ -17,8 +17,8 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
 
     /** Words of the reason with which members of all releases refuse another origin. */
     private static final String OTHER_ORIGIN = "belong to different";
-    private static final String RESTORED = "The two members do not come from the same snapshot restore or"
-            + " --force-new-cluster. Stop the members that have the wrong data.";
+    private static final String RESTORED = "A snapshot restore or --force-new-cluster has left the two members in"
+            + " different clusters. Stop the members that have the wrong data.";
     private static final String MIXED_TLS = "Use https peer URLs and certificates on all members, or on none.";
     private static final String WRONG_URL = "Correct the peer URL: jangada member update ID --peer-urls=URL";
     /** Words of a reason, and what helps then. The first match counts. */
@@ -67,8 +67,9 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
         }
         if (failure.contains(OTHER_ORIGIN)) {
             found.add(OriginFacts
-                    .twoOrigins(own + " and " + name + " refuse to connect to each other, because"
-                            + " they do not come from the same restore or --force-new-cluster"));
+                    .twoOrigins(own + " and " + name
+                            + " refuse to connect to each other, because a restore or"
+                            + " --force-new-cluster has left them in different clusters"));
         }
         if (!trialFailure.isEmpty()) {
             found.add(failedTrial(own));

@@ -25,8 +25,8 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             + QuorumFacts.IF_LOST;
     private static final String IF_LOST = "If a majority is permanently lost, keep all remaining data directories."
             + " Stop the surviving members, and run jangada snapshot save --data-dir DIR FILE on each. Restore the"
-            + " file with the newest log. Exception: if most members were started without their current data, do"
-            + " not use a log that they wrote. See docs/server/disasters.md: \"After the"
+            + " file with the newest log. However, if a majority was ever started on empty or outdated data"
+            + " directories, do not use a log that those members wrote. See docs/server/disasters.md: \"After the"
             + " loss of a majority\".";
     static final Duration ELECTIONS_TIME = Duration.ofMinutes(15);
     static final int ELECTIONS_MAX = 4;
@@ -64,14 +64,16 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             case NONE -> Optional.empty();
             case UNELECTABLE -> Optional.of(Finding.problem(Check.QUORUM,
                     name + " has no leader, and nobody can be elected any more: too many voters have lost data",
-                    "Look for a member that started without its data volume. Unless its peers have since repaired"
-                            + " that member, restart it with the volume mounted. Keep its old and new data directories. "
+                    "Look for a member that started without its data volume. If that member has since caught up"
+                            + " from its peers, leave it on its current data directory. Otherwise, restart it with"
+                            + " the volume mounted. Keep both directories. "
                             + IF_LOST));
             case TWO_GROUPS -> Optional.of(Finding.problem(Check.QUORUM,
                     "there are two groups, and both accept writes (split brain): " + name
                             + " runs as a single-member cluster, while other members have bootstrapped the cluster again",
                     "Save a backup of each side, and choose the side to keep. Stop the members of the other side,"
-                            + " move their data directories away, and add those members with jangada member add."
+                            + " and move their data directories away. Then add those members to the side that you"
+                            + " kept, with jangada member add."
                             + " This finding stays until "
                             + name + " restarts, or its cluster gains a second voter."));
         };
@@ -111,7 +113,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                     name + " does not vote until it has caught up",
                     "Do not stop any other member until this one votes. The leader promotes it automatically."));
             case ASKS -> Optional.of(Finding.warning(Check.VOTE,
-                    name + " does not vote until a majority has confirmed that this member has lost no data",
+                    name + " does not vote yet: it is waiting for a majority to confirm that it has lost no data",
                     "Start the other members. If a majority is already running, check this member's log for a"
                             + " message about a wrong data directory. Do not delete any data directory."));
             case LOST_DATA -> Optional.of(Finding.warning(Check.VOTE,
@@ -124,7 +126,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                     "Do not delete any data directory. Check which volume each member has mounted, and restart the"
                             + " affected members with their original data directories."));
             case LEFT_BEHIND -> Optional.of(Finding.problem(Check.VOTE,
-                    name + " votes alone, as a single-member cluster, although the cluster has other members: it started"
+                    name + " votes alone, as a single-member cluster, although other members exist. This member started"
                             + " with an empty or outdated data directory",
                     "Start the other members. If they form a majority, this member rejoins them automatically, and"
                             + " loses the writes that it accepted on its own. "

@@ -34,17 +34,17 @@ public record StandbyFacts(long source, Optional<Duration> lag, boolean hasEtcdG
     List<Finding> judge(String name) {
         if (hasEtcdGuard) {
             return List.of(Finding.warning(Check.STANDBY,
-                    "the users of this cluster, except root, have read-only roles if authentication is enabled."
-                            + " The roles were restored or imported from an"
-                            + " etcd standby, which jangada migrate had made read-only",
+                    "all users except root have read-only roles, which apply when authentication is enabled. This"
+                            + " cluster's data came from an etcd standby cluster, where jangada migrate had made"
+                            + " the users read-only",
                     "If that standby's source cluster is lost, restore the users' original roles with: jangada migrate switch"
                             + " --without-source"
                             + " --dest-endpoints ENDPOINTS"));
         }
         if (lag.isEmpty()) {
             return List.of(Finding.warning(Check.STANDBY,
-                    "the cluster is a standby, and jangada migrate follow has not yet reported that the standby"
-                            + " has caught up with its source cluster",
+                    "the cluster is a standby, and may be behind its source cluster: jangada migrate follow has"
+                            + " not yet reported that the two are in sync",
                     START + " Some earlier releases of that command send no progress reports, and must be upgraded."));
         }
         return lag.get().compareTo(LAG_MAX) < 0

@@ -81,8 +81,8 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
         if (alarm.getMemberID() == NO_MEMBER) {
             return Finding.problem(Check.ALARMS,
                     fact + ": the alarm names no member, and the cluster refuses writes",
-                    "Keep all data directories. Unless you raised this alarm yourself, a corruption check found no"
-                            + " majority with the same data: in that case, restore a backup.");
+                    "Keep all data directories. A corruption check raises this alarm when no majority of the"
+                            + " members has the same data. Restore a backup, unless the alarm was raised by hand.");
         }
         return Finding.problem(Check.ALARMS,
                 fact + ": its data differs from the other members' data",

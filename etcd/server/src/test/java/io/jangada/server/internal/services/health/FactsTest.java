@@ -81,7 +81,7 @@ class FactsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"LEARNER | warning members: m1 is a learner",
         "JOINS | warning vote: m1 does not vote until it has caught up",
-        "ASKS | warning vote: m1 does not vote until a majority",
+        "ASKS | warning vote: m1 does not vote yet: it is waiting for a majority",
         "LOST_DATA | warning vote: m1 has lost data",
         "STRAY | problem vote: m1 does not vote: its log may have diverged",
         "LEFT_BEHIND | problem vote: m1 votes alone, as a single-member cluster"})
@@ -118,7 +118,7 @@ class FactsTest {
 
         assertThat(found()).contains(
                 "problem origin: split brain: two origins under one cluster ID: m1 and m2 refuse to connect to"
-                        + " each other, because they do not come from the same restore or --force-new-cluster");
+                        + " each other, because a restore or --force-new-cluster has left them in different clusters");
     }
 
     /* Another test finds the words of that page in the code that logs them. */
