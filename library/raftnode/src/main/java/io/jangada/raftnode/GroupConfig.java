@@ -80,7 +80,8 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
         require(catchUpEntries >= 0, "catchUpEntries", catchUpEntries, "at least 0");
         require(proposalTimeout.compareTo(tick) >= 0, "proposalTimeout (in nanoseconds)",
                 proposalTimeout.toNanos(), "at least one tick");
-        require(!members.isEmpty(), "the size of members", 0, "at least 1: list this member");
+        require(!members.isEmpty(), "the size of members", 0,
+                "at least 1: list this member in GroupConfig.members");
         for (Member member : members) {
             long id = member.id();
             long times = members.stream().filter(one -> one.id() == id).count();

@@ -87,8 +87,8 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     public SessionStateMachine<R> addedInVersion(int version) {
         if (version < 2) {
             throw new IllegalArgumentException("version is " + version
-                    + ", must be at least 2: pass the version of your application that introduces sessions, which"
-                    + " must be higher than the version without them");
+                    + ", must be at least 2: pass the version of your application that introduces sessions. It"
+                    + " must be higher than the last version without sessions");
         }
         return new SessionStateMachine<>(machine, codec, new SessionSetup(setup.limits(), version));
     }

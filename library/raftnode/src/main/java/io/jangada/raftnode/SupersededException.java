@@ -14,7 +14,8 @@ public final class SupersededException extends RuntimeException {
     public SupersededException(long group, int generation) {
         super("another member has recovered group " + group + " from quorum loss, as generation "
                 + generation
-                + ". This member is not part of the recovered group, and may have the last copy of some writes."
+                + " (a number that increases with each recovery). This member is not part of the recovered group,"
+                + " and may have the last copy of some writes."
                 + " To rejoin: (1) Export the group here. (2) Wait until the recovered group serves requests. (3)"
                 + " Then destroy the group here, and start it with GroupStart.JOIN and an empty state. (4) Let the"
                 + " leader add this member."
@@ -26,7 +27,8 @@ public final class SupersededException extends RuntimeException {
         super("conflicting recoveries: group " + group
                 + " was recovered from quorum loss independently on several"
                 + " members, as generations " + rivals
-                + ". Each recovered group may have acknowledged writes, so all members stop and keep their data."
+                + " (each recovery gives the group a new generation number). Each recovered group may have"
+                + " acknowledged writes, so all members stop and keep their data."
                 + " Export the group on each member. Then choose which of the recovered groups to keep, call"
                 + " planRecovery on one of its members, and recover the group there");
     }

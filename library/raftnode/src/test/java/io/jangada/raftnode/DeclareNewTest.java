@@ -122,7 +122,7 @@ class DeclareNewTest {
     @CsvSource({"runs, has log entries", "stored, has log entries",
         "discarded, has seen an election",
         "destroyed, has seen an election",
-        "replaced, 'has a re-created or recovered group with the same number, in generation 1'"})
+        "replaced, 'has a group with the same number that was re-created or recovered later (generation 1)'"})
     void founderThatHasSeenALeaderRefutes(String state, String evidence) throws IOException {
         start(ALL, 1, 2, 3);
         replaceDisks();

@@ -247,7 +247,7 @@ class LateSaveTest {
                     FileTime.fromMillis(0));
             group.result(saved);
 
-            assertThat(log.beginningWith("a file's timestamp changed")).hasSize(1);
+            assertThat(log.beginningWith("the timestamp of a saved file changed")).hasSize(1);
             only.restart();
             group.assertAllHave("a");
         }

@@ -973,7 +973,7 @@ class RejoinTest {
         try (LogLines log = new LogLines()) {
             cluster.loops.runFor(WHILE);
             assertThat(log.beginningWith("member has lost data")).singleElement().asString()
-                    .contains("peer 2 recorded a start of this member (number 1)");
+                    .contains("Peer 2 saw this member start before (start number 1)");
         }
     }
 

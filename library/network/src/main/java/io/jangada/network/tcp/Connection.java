@@ -204,7 +204,8 @@ final class Connection extends ByteToMessageDecoder {
                         "the other end speaks HTTP, so it is not a Jangada peer; check the peer address");
             }
             throw new ProtocolException(
-                    "received a frame of " + Integer.toUnsignedString(length) + " bytes, but only "
+                    "peer protocol error: received a frame of " + Integer.toUnsignedString(length)
+                            + " bytes, but only "
                             + Frame.HEAD_BYTES + " to " + frameBytesMax + " are allowed");
         }
         if (in.readableBytes() < Frame.LENGTH_BYTES + length) {

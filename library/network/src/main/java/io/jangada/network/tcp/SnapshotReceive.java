@@ -157,7 +157,8 @@ final class SnapshotReceive implements Conversation {
 
     private void start(long position) throws IOException {
         if (position < 0 || position > totalBytes) {
-            throw new IOException("cannot resume at byte " + position + " of a snapshot of "
+            throw new IOException("cannot resume the snapshot transfer at byte " + position
+                    + ": the snapshot has "
                     + totalBytes + " bytes");
         }
         onLoop(() -> {

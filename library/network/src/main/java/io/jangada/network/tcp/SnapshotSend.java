@@ -127,7 +127,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
         if (finished || bytes > limits.frameBytesMax() - Frame.HEAD_BYTES - 2 * Long.BYTES) {
             established.close("the snapshot transfer was cancelled");
             finish(false, "the snapshot's Raft message has " + bytes
-                    + " bytes, which exceeds the frame limit");
+                    + " bytes, which exceeds the frame limit (TcpLimits.frameBytesMax)");
             return this;
         }
         if (established.compression() == Compression.DEFLATE) {

@@ -173,7 +173,7 @@ public final class Diagnosis implements GroupPart {
                     recovery.firstEntries().explainOtherList().orElse(
                             status.isMajority(voter -> !missing.contains(voter))
                                     ? "the member knows no leader, although it can reach a majority of the voters;"
-                                            + " if this persists, check each member's problems"
+                                            + " if this persists, check which problems each member reports"
                                     : "no majority: the voters " + Comparisons.hex(missing)
                                             + " are unreachable, stopped, or unable to vote")));
         } else {

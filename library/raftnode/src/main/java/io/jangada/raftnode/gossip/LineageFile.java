@@ -19,7 +19,7 @@ record LineageFile(Disk disk, Path directory, WalIdentity owner) {
         return file().read(Lineage::read,
                 "this host cannot tell which of its groups were replaced by a disaster recovery. To start without"
                         + " that information, move the file away. The peers will send the information again, so"
-                        + " keep clients off this host until it has connected to them");
+                        + " keep clients away until this host has connected to its peers");
     }
 
     /** Replaces the file durably. */

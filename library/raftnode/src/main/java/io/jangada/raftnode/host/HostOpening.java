@@ -102,8 +102,8 @@ public final class HostOpening {
     private void openEarly() {
         try {
             open(() -> LOGGER.log(Level.WARNING,
-                    "the member is starting before the application is ready, because {0} made a call that needs the member;"
-                            + " make that call after the application has started",
+                    "the member is starting before the application is ready, because {0} made a call that requires"
+                            + " a running member; make that call after the application has started",
                     caller()));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed.getMessage(), failed);

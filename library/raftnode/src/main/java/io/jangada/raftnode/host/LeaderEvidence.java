@@ -28,8 +28,8 @@ record LeaderEvidence(OpenHost host, long group, int generation) {
         }
         if (Generations.of(term) > generation) {
             return Optional.of(
-                    "has a re-created or recovered group with the same number, in generation "
-                            + Generations.of(term));
+                    "has a group with the same number that was re-created or recovered later (generation "
+                            + Generations.of(term) + ")");
         }
         if (Generations.of(term) == generation && Generations.hasCampaigned(term)
                 && !mayCampaignAlone(stored)) {

@@ -223,7 +223,8 @@ public final class LifeCycle {
                             + " number (generation "
                             + Generations.of(stored.hardState().term())
                             + " of group " + stored.group()
-                            + "): use a different group number, or export the old group and destroy it first");
+                            + "; the generation increases when a group is re-created or recovered): use a"
+                            + " different group number, or export the old group and destroy it first");
         }
         if (!stored.hardState().isEmpty()) {
             data.destroy(stored.group());

@@ -102,7 +102,8 @@ record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
         if (asksToFound && GroupData.isJoining(stored)) {
             LOGGER.log(host.bursts.of(Level.WARNING, "GroupStart.NEW is ignored", group),
                     "GroupStart.NEW is ignored, because the member is already joining the group, and is waiting to"
-                            + " be added by a leader. Only if the group has never run: stop it, destroy it here, and start it"
+                            + " be added by a leader. If the group has never run, and only then, stop it, destroy"
+                            + " it here, and start it"
                             + " with GroupStart.NEW group=" + group);
         }
         maybeRecordLoss(config, tombstone != Tombstone.NONE && !GroupData.isBlank(stored));

@@ -73,8 +73,8 @@ public record NewGroups(OpenHost host) {
         if (!silent.isEmpty()) {
             throw refusal(group,
                     "hosts " + hex(silent) + " did not respond, and may have the group's data."
-                            + " Start those hosts, and upgrade any that run release 0.5.0 or older. Only if a host"
-                            + " is permanently lost, remove it from all groups");
+                            + " Start those hosts, and upgrade any that run release 0.5.0 or older. If a host is"
+                            + " permanently lost, and only then, remove it from all groups");
         }
         return new Declaration(planId(group, generation, answers), generation,
                 founders(group, answers), ids(answers, GroupHistory::waits),
@@ -122,9 +122,8 @@ public record NewGroups(OpenHost host) {
                     List<Long> missed = ids(told, answer -> !answer.join().equals(ACCEPTED));
                     if (!missed.isEmpty()) {
                         throw new IllegalStateException("initial members " + hex(missed)
-                                + " did not confirm your declaration that the group has never run: run declare-new"
-                                + " again if group "
-                                + group + " elects no leader");
+                                + " did not confirm that they accepted the declare-new command. If group "
+                                + group + " elects no leader, run declare-new again");
                     }
                 });
     }

@@ -82,8 +82,8 @@ public final class RecoveryPlanner {
                     + missing.stream().map(Long::toHexString).toList() + " may have acknowledged"
                     + (abandoned().isEmpty()
                             ? ""
-                            : ". This recovery also replaces other recoveries of the group, and all writes made"
-                                    + " after them will be lost. The replaced recoveries have the generation numbers "
+                            : ". This recovery also replaces other recoveries of the group, so all writes made"
+                                    + " after them will be lost. Their sequence numbers (generations) are "
                                     + abandoned());
         }
     }
@@ -266,10 +266,11 @@ public final class RecoveryPlanner {
         if (isDisputed || survivors.mayHaveTwoHistories()) {
             refuse("the surviving members may have two diverged histories, and either may be the correct one: "
                     + survivors
-                    + ". A member with the problem lost-data may still have the most data. First check whether a"
-                    + " host was started without its data volume. Restart such a host on its volume, but only if"
-                    + " none of its groups has been repaired or declared new since. Keep both the volume and the directory that"
-                    + " the host used instead. In all other cases, check which members have your data. Then stop"
+                    + ". Even a member that reports lost-data may have the most data. (1) Check whether a"
+                    + " host was started without its data volume. If so, restart that host on its volume, but only"
+                    + " if none of its groups has since been repaired or declared new (declare-new). Keep both the"
+                    + " volume and the directory that"
+                    + " the host used instead. (2) In all other cases, check which members have your data. Then stop"
                     + " the group or the host on the other members, and plan again");
         } else if (best != own.memberId()) {
             String better = "member " + Long.toHexString(best) + ", whose log ends at "
@@ -280,8 +281,8 @@ public final class RecoveryPlanner {
                             + better
                     : "the group may have moved to other hosts, and may still have a majority there. Plan the recovery on "
                             + better
-                            + ". That member may itself have been removed from the group. If so, and if its"
-                            + " replacements are lost, stop the group on that member instead");
+                            + ". Exception: if that member was removed from the group and the members that"
+                            + " replaced it are lost, stop the group on that member instead");
         }
         return result.isDone();
     }
@@ -299,8 +300,8 @@ public final class RecoveryPlanner {
                     Collections.unmodifiableSet(missing),
                     Generations.recoveredStart(before + 1 + rank), survey.known()));
         } catch (IllegalArgumentException noGenerationLeft) {
-            refuse("the group has been recovered or re-created too many times. Each time increases its generation"
-                    + " number, and the next "
+            refuse("the group has been recovered or re-created too many times. A counter, the generation,"
+                    + " increases each time and has reached its limit: the next "
                     + noGenerationLeft.getMessage());
         }
     }

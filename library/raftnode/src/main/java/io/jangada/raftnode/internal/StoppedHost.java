@@ -162,7 +162,8 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
                 .flatMap(List::stream).toList();
         if (!all.contains(self)) {
             throw new IOException(
-                    "member %x is not part of the latest membership in its own log: %s"
+                    ("member %x is not part of the latest membership in its own log: %s. Use the data directory of"
+                            + " a current member")
                             .formatted(self, members));
         }
         List<ConfChange> changes = new ArrayList<>();

@@ -183,7 +183,7 @@ public final class GroupRecovery {
             beginAnew(applied, "group " + config.group() + ": the state machine has applied entry "
                     + applied.last() + ", but the log ends at index "
                     + lastIndex
-                    + ": the log and the state do not match, as if one were an older copy");
+                    + ": the log and the state do not match. One of them may be an older copy");
         }
         if (host != null && hardState.isEmpty()) {
             recordJoin();
@@ -247,11 +247,13 @@ public final class GroupRecovery {
         if (held.index() > 0 && !hasMovedOn && !isSuperseded
                 && range < Generations.range(hardState.term())) {
             throw new IOException("group " + config.group()
-                    + " was re-created or recovered, and is now in "
+                    + " was re-created or recovered, but its state machine still holds the state of an earlier"
+                    + " group with this number. The log is from "
                     + Generations.describe(Generations.range(hardState.term()))
-                    + ". The state machine still holds the state of an earlier group with this number, from "
+                    + ", and the state is from "
                     + Generations.describe(range)
-                    + ": move that state away, and start the group with an empty state machine");
+                    + ". The generation increases with each re-creation or recovery. To continue, move that state"
+                    + " away, and start the group with an empty state machine");
         }
     }
 

@@ -178,7 +178,8 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
             Member stored = peers.book().member(member.id());
             String remedy = member.addresses().isEmpty() || stored.equals(member)
                     ? ""
-                    : ". It has the address " + stored.addresses() + ": to change it to "
+                    : ". The member has the address " + stored.addresses()
+                            + ": to change the address to "
                             + member.addresses() + ", update the member";
             return MembershipSteps.refused(ChangeRefusal.ALREADY_THERE, view,
                     describe(view, member.id()) + remedy);

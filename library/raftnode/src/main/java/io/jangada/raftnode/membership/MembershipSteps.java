@@ -181,7 +181,8 @@ final class MembershipSteps {
                     : refused(ChangeRefusal.NOT_CAUGHT_UP, view, "member "
                             + Long.toHexString(id) + " did not catch up to index "
                             + rounds.roundIndex()
-                            + " " + attempt + "; it stays a learner");
+                            + " " + attempt
+                            + "; it stays a learner. Check that the member is running and reachable");
         }
 
     }

@@ -107,14 +107,15 @@ public final class Fence {
         }
         return Optional.of(
                 "this member has no log entries and is waiting, because GroupStart.NEW cannot bootstrap a group that was"
-                        + " recovered from quorum loss (recoveries: " + known.standing() + "). "
+                        + " recovered from quorum loss (known recoveries: " + known.standing()
+                        + "). "
                         + (last.index() == 0
                                 ? ""
                                 : "A leader may repair this member. If none does, destroy the group on this host"
                                         + " and start it again before you continue. ")
-                        + "To join the recovered group, have the leader add this member. You can instead start"
-                        + " over with an empty group, if you have already destroyed the group on all hosts. To do"
-                        + " so, stop the group and call RaftHost.create with"
+                        + "To join the recovered group, have the leader add this member. If you have already"
+                        + " destroyed the group on all hosts, you can instead start over with an empty group: stop"
+                        + " the group and call RaftHost.create with"
                         + " generation " + (known.newest() + 1));
     }
 
@@ -177,8 +178,8 @@ public final class Fence {
                     "peer " + Long.toHexString(message.from()) + " has "
                             + Generations.describe(sent)
                             + " and this member has " + Generations.describe(range)
-                            + ", so they ignore each other: they run different groups under one group number (the"
-                            + " generation increases when a group is re-created or recovered). On"
+                            + ", so they ignore each other. The generation increases when a group is re-created or"
+                            + " recovered, so these are two different groups with one group number. On"
                             + " the host with the outdated group, export the group,"
                             + " destroy it, and start it with GroupStart.JOIN group=" + group.id());
         }

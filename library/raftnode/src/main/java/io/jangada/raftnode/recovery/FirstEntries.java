@@ -84,8 +84,8 @@ public final class FirstEntries {
     public Optional<String> explainOtherList() {
         return new TreeMap<>(otherLists).entrySet().stream()
                 .filter(other -> hasOtherList(other.getKey())).findFirst()
-                .map(other -> ("member %x bootstrapped the group with the voters %s, and this member with %s, so"
-                        + " they do not vote for each other. "
+                .map(other -> ("member %x bootstrapped the group with the voters %s, but this member bootstrapped"
+                        + " it with %s, so they do not vote for each other. "
                         + adviceWithoutLeader())
                         .formatted(other.getKey(), new TreeSet<>(other.getValue().voters()),
                                 group.status().confState().voters()));
@@ -105,7 +105,8 @@ public final class FirstEntries {
                 + (hasInitialState ? "first keep a copy of its initial state. Then " : "")
                 + "destroy the group on each initial member. Next, call RaftHost.create on each of them with"
                 + " identical member lists"
-                + (hasInitialState ? ", the copied initial state" : "") + " and generation "
+                + (hasInitialState ? ", the copied initial state" : "")
+                + " and the generation argument "
                 + (Generations.of(group.status().term()) + 1) + ". Finally, start the group";
     }
 

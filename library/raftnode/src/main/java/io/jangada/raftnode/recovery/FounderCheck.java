@@ -68,8 +68,8 @@ public final class FounderCheck implements GroupPart {
         List<Long> others = founders().stream().filter(this::runsAnotherGeneration).toList();
         return outnumber(others)
                 ? Optional.of(
-                        "waiting for the other initial members, which is normal if you re-create the group host by"
-                                + " host. Otherwise: "
+                        "waiting for the other initial members, which is normal while you re-create the group host"
+                                + " by host. If you are not doing that, "
                                 + explain(others.getFirst()))
                 : Optional.empty();
     }
@@ -107,7 +107,8 @@ public final class FounderCheck implements GroupPart {
         long newestTerm = founders().stream().mapToLong(id -> log(id).term()).reduce(ownTerm,
                 Math::max);
         return ("the members disagree on how the group was created or re-created, so this member cannot form a"
-                + " quorum: member %x bootstrapped %s of group %s, but member %x runs %s. If the other members"
+                + " quorum: member %x bootstrapped %s of group %s, but member %x runs %s. The generation is a"
+                + " number that increases each time a group is re-created. If the other members"
                 + " have a leader, destroy this group on this host, and start it with"
                 + " GroupStart.JOIN and an empty state. To give up all data of the group instead, destroy it on each"
                 + " initial member, call RaftHost.create with generation %s there, and start it")

@@ -123,8 +123,8 @@ public final class LossCheck {
     private void failIfConflictLasts(long peer, Run other) throws IOException {
         if (hasLasted(conflictSinceNanos, peer, CONFLICT_NANOS)) {
             throw new IOException(
-                    ("another process runs as member %x (with a start count of %s), and is sending messages to"
-                            + " peer %x. Two copies of one data directory must not run at the same time; stop one of them")
+                    ("another process runs as member %x (start number %s of that member), and is sending messages"
+                            + " to peer %x. Two copies of one data directory must not run at the same time; stop one of them")
                             .formatted(file.saved().identity.memberId(), other.number(), peer));
         }
     }
@@ -134,9 +134,9 @@ public final class LossCheck {
         if (!hasLasted(disputeSinceNanos, peer, DISPUTE_NANOS)) {
             return;
         }
-        String dispute = ("this member or its peer runs on the wrong data directory: peer %x recorded a start of"
-                + " member %x that is missing from this data directory. Keep all directories. Find the member that"
-                + " is on the wrong directory, and restart that member on its correct directory. Use a new"
+        String dispute = ("this member or its peer runs on the wrong data directory: peer %x saw member %x start,"
+                + " but this data directory has no record of that start. Keep all directories. Find out which of"
+                + " the two members has the wrong one. Restart that member on its correct directory, or on a new"
                 + " directory if the correct one is lost. If the peer was on the wrong directory and stays down,"
                 + " restart this host")
                 .formatted(peer, file.saved().identity.memberId());
@@ -207,8 +207,8 @@ public final class LossCheck {
                 decided.add(group.id());
                 if (scope.covers(group.id()) && !right.isAlone()) {
                     right.lost("group " + proof.id()
-                            + " is missing data that this member had earlier, according to a peer. The host"
-                            + " therefore assumes that its whole data directory is an old copy");
+                            + " is missing data that a peer saw on this member earlier, so the host assumes that"
+                            + " its whole data directory is an old copy");
                 }
             }
         }
@@ -253,9 +253,9 @@ public final class LossCheck {
                         shared.about(group.id()).durable().index());
         if (!right.isAlone() || (hasGroup && file.saved().lostRuns.isEmpty())) {
             right.lost(
-                    ("the data directory was emptied or replaced. Members count their starts: peer %x recorded a"
-                            + " start of this member (number %s) that the directory has no record of. The count in"
-                            + " the directory is now %s")
+                    ("the data directory was emptied or replaced. Peer %x saw this member start before (start"
+                            + " number %s), but the directory has no record of that start. According to the"
+                            + " directory, this is start number %s")
                             .formatted(peer, run.number(), file.saved().run().number()));
         }
         return true;

@@ -195,7 +195,7 @@ public final class LossScope {
     /** What the user can do for a member that has a loss and no entries. */
     public static String adviceIfNew(long group) {
         return ("If you are sure that group %s has never run, stop it on each host, call RaftHost.declareNew(%<s),"
-                + " and start it again. You can make the same declaration with the command jangada groups"
+                + " and start it again. Alternatively, use the command jangada groups"
                 + " declare-new %<s").formatted(group);
     }
 }

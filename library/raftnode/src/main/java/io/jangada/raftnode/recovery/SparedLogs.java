@@ -58,8 +58,8 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
                 && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
             strays.mark(List.of(id), Doubt.STRAY);
             group.votingRight()
-                    .lost(("this member used to run on a different data directory, according to peer %x, which has"
-                            + " log entries of the group").formatted(peer));
+                    .lost(("peer %x has log entries of the group, and reports that this member used to run on a"
+                            + " different data directory").formatted(peer));
         }
     }
 }

@@ -78,7 +78,7 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
                 }
             } catch (IOException failed) { // The peer's next report brings another attempt.
                 LOGGER.log(Level.DEBUG,
-                        "some of this host's Raft logs may have diverged from a peer's, and recording that on disk failed;"
+                        "failed to record on disk that this host's Raft logs may have diverged from a peer's;"
                                 + " retrying when the peer next reports its log positions",
                         failed);
             }

@@ -69,10 +69,11 @@ final class StuckElection {
 
     private String advice() {
         return Generations.isPastStart(group.core().basicStatus().last())
-                ? ". This can happen when their disks are restored from copies made at different times. Keep all"
-                        + " directories. First check whether a member was started without its data volume. Restart"
-                        + " such a member on its volume, but only if none of its groups has been repaired or declared new since."
-                        + " In all other cases, recover the group from the member with the latest log: compare the"
+                ? ". This can happen when the disks of the voters are restored from copies made at different times. Keep all"
+                        + " directories. (1) Check whether a member was started without its data volume. If so,"
+                        + " restart that member on its volume, but only if none of its groups has since been"
+                        + " repaired or declared new (declare-new). (2) In all other cases, recover the group from"
+                        + " the member with the latest log: compare the"
                         + " last term first, and then the last index. A log with a higher term but a lower index"
                         + " may have diverged, so check its data before you choose it"
                 : ". " + LossScope.adviceIfNew(group.id());

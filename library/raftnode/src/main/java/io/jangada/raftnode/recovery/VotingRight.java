@@ -133,7 +133,7 @@ public final class VotingRight {
         isShortfallKnown = losses.has(group);
         hasRecovered = losses.hasRecovered(group);
         if (isShortfallKnown && !isLeftBehind()) {
-            logLoss("the data directory records an earlier data loss that may include this group");
+            logLoss("this host lost data earlier, and this group may be affected");
         }
     }
 
@@ -284,7 +284,7 @@ public final class VotingRight {
             return;
         }
         if (isCoveredByLoss.test(group) && !isAlone()) {
-            lost("the data directory lost data, which may affect every group on this host");
+            lost("some data is missing from the data directory, and any group on this host may be affected");
         } else if (hasEnoughAnswers(ticks)) {
             startVoting();
         }

@@ -116,8 +116,9 @@ public final class SessionRows {
 
     private static IOException foreign(Bytes key, Bytes value) {
         return new IOException(
-                "a record with a key of " + key.size() + " bytes and a value of " + value.size()
-                        + " bytes is not part of a session table: readSessionRows must return the records exactly"
+                "the stored session table has an invalid record, with a key of " + key.size()
+                        + " bytes and a value of " + value.size()
+                        + " bytes: readSessionRows must return the records exactly"
                         + " as they were passed to commit");
     }
 }

@@ -46,7 +46,7 @@ public final class SessionSearch {
     public static IllegalStateException hidden() {
         return new IllegalStateException(
                 "the host cannot find the SessionStateMachine, because another state machine wraps it: the wrapper"
-                        + " must delegate every isPersistent call to it, on the calling thread");
+                        + " must delegate every isPersistent call to the SessionStateMachine, on the calling thread");
     }
 
     private static <E extends Exception> Optional<SessionSetup> during(Call<E> call) throws E {

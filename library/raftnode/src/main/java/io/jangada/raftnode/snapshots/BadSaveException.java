@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /** A state's save has returned before its files were complete, or looks as if it had. The message names the remedy. */
 final class BadSaveException extends IOException {
     private static final long serialVersionUID = 1;
-    private static final String REMEDY = "wait for that thread in save(), or implement DirectoryState.saveAsync";
+    private static final String REMEDY = "make save() wait for that thread, or implement DirectoryState.saveAsync";
 
     private BadSaveException(String message) {
         super(message);

@@ -141,8 +141,8 @@ final class SaveCall {
         Listing now = Listing.of(directory);
         listing.names().stream().filter(name -> now.isOverwrittenSince(listing, name)).findFirst()
                 .ifPresent(name -> LOGGER.log(Level.WARNING,
-                        "a file's timestamp changed between save() and the computation of its checksum, so the"
-                                + " saved state may wrongly include commands that were applied after save(). "
+                        "the timestamp of a saved file changed after save(), before the file's checksum was"
+                                + " computed. The saved state may therefore wrongly include later commands. "
                                 + SaveHealth.LINK_RULE
                                 + " file="
                                 + scratch.resolve(name)));

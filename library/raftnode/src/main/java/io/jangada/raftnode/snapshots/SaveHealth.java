@@ -154,7 +154,7 @@ final class SaveHealth {
                         SaveSpace.shortage(String.join(" or ", purposes),
                                 Math.max(restartBytes, nextBytes), freeBytes)
                                 + ". If your save() creates hard links, the last saved state may keep deleted"
-                                + " files on disk, so calling RaftNode.takeSnapshot may free space");
+                                + " files on disk. Calling RaftNode.takeSnapshot may then free space");
     }
 
     private String logIfNew(@Nullable String before, Level level, String problem) {

@@ -151,13 +151,13 @@ public final class Saves {
                 + ": " + explain(why)
                 + (why instanceof InvalidFilesException
                         ? ". " + SaveHealth.LINK_RULE
-                                + "; if your implementation overwrites such files, do not restart any other member"
+                                + ". If your implementation overwrites such files, do not restart any other member"
                         : "")
-                + ". Check that the other members commit writes and have intact saved states. If so, discard the group on"
+                + ". Check that the other members commit writes and have intact saved states. If they do, discard the group on"
                 + " this host, and start it with"
-                + " GroupStart.JOIN. If not, keep all files, and use the working files of your DirectoryState as"
-                + " the initial state of a new group. An in-memory state has no working files. Its only copy on"
-                + " disk is this saved state, which is missing all commands applied since the save",
+                + " GroupStart.JOIN. If they do not, keep all files, and use the working files of your DirectoryState as"
+                + " the initial state of a new group. If your application keeps its state in memory, this saved"
+                + " state is the only copy on disk, and is missing all commands applied since the save",
                 why);
     }
 

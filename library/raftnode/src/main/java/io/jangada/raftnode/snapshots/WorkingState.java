@@ -74,8 +74,9 @@ public final class WorkingState<R> {
     public Saves saves() {
         if (saves == null) {
             throw new IllegalStateException(
-                    "the DirectoryStateMachine is not attached to a host: if another state machine wraps it, the"
-                            + " wrapper must delegate every isPersistent call to it, on the calling thread");
+                    "the DirectoryStateMachine is not attached to a host: if you wrap it in your own state"
+                            + " machine, the wrapper must delegate every isPersistent call to the"
+                            + " DirectoryStateMachine, on the calling thread");
         }
         return saves;
     }
@@ -122,7 +123,7 @@ public final class WorkingState<R> {
         } catch (Exception own) {
             throw new IOException("the state machine's load() failed"
                     + (copy.isEmpty()
-                            ? " for an empty directory, which it must accept as the empty initial state: "
+                            ? " for an empty directory. load() must treat an empty directory as the empty initial state. Cause: "
                             : ": ")
                     + own, own);
         } finally {

@@ -41,8 +41,8 @@ public record AgreementFile(Disk disk, Path directory, long group) {
         if (all.rewind().getInt() != MAGIC
                 || all.getInt(CONTENT_BYTES) != checksum(all.slice(0, CONTENT_BYTES))) {
             LOGGER.log(Level.WARNING,
-                    "ignoring a corrupt file that records the application version of a group:"
-                            + " the next snapshot replaces it file=" + path());
+                    "ignoring the corrupt file that stores the group's application version; the file will be"
+                            + " rewritten at the next snapshot file=" + path());
             return Optional.empty();
         }
         return all.getLong() == group && all.getInt() == Generations.range(at.term())

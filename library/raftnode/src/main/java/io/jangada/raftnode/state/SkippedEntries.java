@@ -103,11 +103,11 @@ public final class SkippedEntries {
         if (appliers.size() * 2 >= members) {
             return Optional
                     .of("this member has skipped entries that others have applied: " + skipped()
-                            + ". They were applied by members " + hex(appliers));
+                            + ". These entries were applied by members " + hex(appliers));
         }
         return skippers.size() * 2 > members
                 ? Optional.of("this member has applied entries that others have skipped: " + others
-                        + ". They were skipped by members " + hex(skippers))
+                        + ". These entries were skipped by members " + hex(skippers))
                 : Optional.empty();
     }
 

@@ -122,7 +122,7 @@ public final class FlightEvents {
     /** This member has taken a snapshot, or received one from the leader. */
     @Name("jangada.Snapshot")
     @Label("Snapshot")
-    @Description("The state machine's state became durable, or a snapshot from the leader replaced it")
+    @Description("The state machine's state was saved to disk, or was replaced by a snapshot from the leader")
     @Category("Jangada")
     @StackTrace(false)
     static final class Snapshot extends Event {

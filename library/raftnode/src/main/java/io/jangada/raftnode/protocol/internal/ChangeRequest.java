@@ -40,8 +40,7 @@ public record ChangeRequest(Verb verb, long leaving, long joining, List<HostPort
         if (verb == Verb.MOVE && leaving == joining) {
             throw new IllegalArgumentException(
                     "member " + Long.toHexString(leaving)
-                            + " is both the source and the destination of the move: the destination must have a"
-                            + " different member ID");
+                            + " cannot be moved to itself: the destination must have a different member ID");
         }
         if (joining == 0 && verb != Verb.PROMOTE && verb != Verb.REMOVE) {
             throw new IllegalArgumentException("member id 0 is reserved: use a non-zero ID");

@@ -18,16 +18,18 @@ public enum CommandForm {
     /** The error for a program that cannot apply the commands of {@code group}, which have this form. */
     public IllegalArgumentException refusal(long group) {
         return new IllegalArgumentException(
-                "group " + group + " cannot use this state machine, because its log"
-                        + " shows that the group has run " + switch (this) {
+                "group " + group
+                        + " cannot use this state machine, which is incompatible with the group's log. "
+                        + switch (this) {
                             case BARE ->
-                                "without sessions: to add them, use SessionStateMachine.addedInVersion";
+                                "The group has run without sessions: to add them, use SessionStateMachine.addedInVersion";
                             case SESSIONS ->
-                                "with client sessions since the group was created: keep using a"
+                                "The group has run with client sessions since the group was created: keep using a"
                                         + " SessionStateMachine, created without addedInVersion. If your own class"
                                         + " wraps the SessionStateMachine, that class must delegate isPersistent to it";
                             case ADDED_SESSIONS ->
-                                "with sessions that were added later: keep using a SessionStateMachine, and keep"
+                                "The group has run with client sessions that were added later: keep using a"
+                                        + " SessionStateMachine, and keep"
                                         + " the call to SessionStateMachine.addedInVersion";
                         });
     }

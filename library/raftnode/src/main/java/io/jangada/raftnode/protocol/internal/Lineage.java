@@ -164,7 +164,8 @@ public record Lineage(NavigableMap<Recovery, Boolean> recoveries) {
         int generation = in.int32();
         if (generation < 1 || generation > Generations.MAX) {
             throw new MalformedFieldException(
-                    "an invalid recovery record: its generation is " + generation
+                    "malformed data: the generation number in the record of a disaster recovery is "
+                            + generation
                             + ", must be between 1 and " + Generations.MAX);
         }
         return new Recovery(generation, in.int64(), in.int64());

@@ -178,8 +178,8 @@ public sealed interface PeerMessage {
             List<Member> members = MemberAddresses.decode(in.sizedBytes());
             if (members.size() != 1) {
                 throw new MalformedFieldException(
-                        "an address list for " + members.size()
-                                + " members, where exactly 1 was expected");
+                        "malformed data: expected the addresses of one member, but got those of "
+                                + members.size() + " members");
             }
             return members.getFirst().addresses();
         }

@@ -91,7 +91,8 @@ public final class FieldReader {
         int count = int32();
         if (count < 0 || count > max) {
             throw new MalformedFieldException(
-                    "an element count of " + count + ", which must be between 0 and " + max);
+                    "malformed data: the number of elements in a list is " + count
+                            + ", must be between 0 and " + max);
         }
         return count;
     }
@@ -99,7 +100,8 @@ public final class FieldReader {
     private ByteBuffer require(int bytes) {
         if (bytes < 0 || bytes > source.remaining()) {
             throw new MalformedFieldException(
-                    "a field of " + bytes + " bytes, but only " + source.remaining()
+                    "malformed data: a field needs " + bytes + " bytes, but only "
+                            + source.remaining()
                             + " bytes of input remain");
         }
         return source;

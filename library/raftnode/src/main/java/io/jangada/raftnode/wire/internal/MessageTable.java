@@ -81,7 +81,7 @@ public final class MessageTable<M> {
         try {
             return Optional.of(kind(in.int8()).reader().apply(in));
         } catch (MalformedFieldException unreadable) {
-            LOGGER.log(Level.TRACE, "ignoring a peer message that has {0}",
+            LOGGER.log(Level.TRACE, "ignoring a peer message that cannot be decoded ({0})",
                     unreadable.getMessage());
             return Optional.empty();
         }
