@@ -191,9 +191,10 @@ public final class BoltReader {
         long bytes = (overflow + 1) * meta.pageBytes();
         if (id + overflow >= meta.pages() || bytes > Format.RUN_BYTES_MAX) {
             throw new BoltDamagedException(id,
-                    "the page's " + overflow + " overflow pages are too many: the database has "
+                    "the page's " + overflow
+                            + " overflow pages exceed a limit. The database has only "
                             + meta.pages()
-                            + " pages, and a page with its overflow is limited to "
+                            + " pages. A page and its overflow pages may total at most "
                             + Format.RUN_BYTES_MAX + " bytes");
         }
         for (long one = id; one <= id + overflow; one++) {
@@ -212,7 +213,8 @@ public final class BoltReader {
 
     private void read(long id, long at, ByteBuffer into) throws IOException {
         if (!readFully(file, at, into)) {
-            throw new BoltDamagedException(id, "the file is truncated in this page");
+            throw new BoltDamagedException(id,
+                    "the database file is truncated: it ends before the end of this page");
         }
     }
 }

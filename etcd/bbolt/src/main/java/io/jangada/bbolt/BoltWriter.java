@@ -145,7 +145,8 @@ public final class BoltWriter {
 
     private void checkOpen() {
         if (finished) {
-            throw new IllegalStateException("the bbolt file is already finished");
+            throw new IllegalStateException(
+                    "cannot write to the bbolt file after finish() was called");
         }
     }
 }

@@ -16,8 +16,8 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 @Command(name = "jangada", description = "A replicated key-value store that speaks the etcd v3 API.", synopsisSubcommandLabel = "COMMAND", footer = {
     "",
-    "You can also set flags with environment variables: --data-dir with JANGADA_DATA_DIR or ETCD_DATA_DIR,",
-    "--endpoints and the other global client flags with JANGADA_ENDPOINTS or ETCDCTL_ENDPOINTS."})
+    "You can also set flags with environment variables. For example, JANGADA_DATA_DIR or ETCD_DATA_DIR sets",
+    "--data-dir. For a global client flag such as --endpoints, use JANGADA_ENDPOINTS or ETCDCTL_ENDPOINTS."})
 public final class Main {
     /** The parsed command; picocli creates it. */
     public Main() {}

@@ -38,8 +38,8 @@ final class SystemdNotice {
         }
         if (!Epoll.isAvailable()) {
             LOGGER.warn(
-                    "cannot notify systemd that the member is ready, so systemd may time out and stop it:"
-                            + " Netty's native epoll transport is not available",
+                    "cannot notify systemd that the member is ready, because Netty's native epoll transport is not"
+                            + " available. systemd may time out and stop the member",
                     Epoll.unavailabilityCause());
             return;
         }
@@ -57,8 +57,8 @@ final class SystemdNotice {
             }
             if (!sent.isSuccess()) {
                 LOGGER.warn(
-                        "cannot notify systemd that the member is ready, so systemd may time out and stop it:"
-                                + " check the socket in NOTIFY_SOCKET",
+                        "cannot notify systemd that the member is ready, so systemd may time out and stop the"
+                                + " member. Check the socket in NOTIFY_SOCKET",
                         sent.cause());
             }
         } finally {

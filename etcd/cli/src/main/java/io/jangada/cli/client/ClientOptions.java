@@ -45,7 +45,7 @@ public final class ClientOptions {
     @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", hidden = true, description = "User name. The command prompts for the password if you omit it.")
     private String user = "";
 
-    @Option(names = "--password", paramLabel = "PASSWORD", hidden = true, description = "Password; --user then takes only the name.")
+    @Option(names = "--password", paramLabel = "PASSWORD", hidden = true, description = "Password for --user. With this flag, give only the name in --user.")
     private String password = "";
 
     @Option(names = {"-w",

@@ -25,7 +25,7 @@ public final class Destination {
     @Option(names = "--dest-user", paramLabel = "NAME[:PASSWORD]", description = "Destination user name. The command prompts for the password if you omit it.")
     private String user = "";
 
-    @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "Destination password; --dest-user then takes only the name.")
+    @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "Password for --dest-user. With this flag, give only the name in --dest-user.")
     private String password = "";
 
     /**

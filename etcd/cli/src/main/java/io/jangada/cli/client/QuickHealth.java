@@ -77,7 +77,7 @@ public final class QuickHealth {
                 if (alarms.length < 2 || alarms[0] != FIRST_FIELD
                         || alarms[1] != alarms.length - 2) {
                     throw new IOException(
-                            "the member may have an active alarm; falling back to the full health check");
+                            "the member may have an active alarm; repeating the health check to read the list of alarms");
                 }
             }
             healthy.add(new HealthAnswer.Of(endpoints.get(i), System.nanoTime() - startNanos, ""));

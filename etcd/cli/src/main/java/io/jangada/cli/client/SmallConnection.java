@@ -77,8 +77,8 @@ final class SmallConnection implements AutoCloseable {
         if (body.length < PREFIX_BYTES || body[0] != 0
                 || ByteBuffer.wrap(body).getInt(1) != body.length - PREFIX_BYTES) {
             throw new IOException(
-                    "the quick health check got a missing, compressed or malformed gRPC response;"
-                            + " falling back to the full check");
+                    "the server's gRPC response is missing, compressed or malformed; retrying the health check"
+                            + " with the regular gRPC client");
         }
         return Arrays.copyOfRange(body, PREFIX_BYTES, body.length);
     }
@@ -104,8 +104,9 @@ final class SmallConnection implements AutoCloseable {
             if (body.size() + length > FRAME_BYTES_MAX || type == GO_AWAY
                     || (isOfCall && type == RESET)) {
                 throw new IOException(
-                        "the quick health check got an unexpected or oversized HTTP/2 frame of type "
-                                + type + "; falling back to the full check");
+                        "the server sent an unexpected or oversized HTTP/2 frame of type "
+                                + type
+                                + "; retrying the health check with the regular gRPC client");
             }
             byte[] payload = in.readNBytes(length);
             if (type == SETTINGS && flags != ACK) {

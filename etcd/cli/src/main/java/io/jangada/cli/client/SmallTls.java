@@ -45,7 +45,8 @@ final class SmallTls extends InputStream {
         }
         if (!"h2".equals(engine.getApplicationProtocol())) {
             throw new IOException(
-                    "the server did not select HTTP/2 in the TLS handshake; falling back to the full health check");
+                    "the server did not select HTTP/2 in the TLS handshake; retrying the health check with the"
+                            + " regular gRPC client");
         }
     }
 
@@ -69,8 +70,8 @@ final class SmallTls extends InputStream {
         while (!plain.hasRemaining()) {
             if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
                 throw new IOException(
-                        "the server requested a TLS key update, which the quick health check does not support;"
-                                + " falling back to the full check");
+                        "the server requested a TLS key update, which this minimal client does not support;"
+                                + " retrying the health check with the regular gRPC client");
             }
             unwrap();
         }
@@ -88,8 +89,8 @@ final class SmallTls extends InputStream {
                 received.remaining());
         if (count <= 0) {
             throw new IOException(
-                    "the connection closed before a complete TLS record arrived; falling back to the"
-                            + " full health check");
+                    "the connection closed before a complete TLS record arrived; retrying the health check with"
+                            + " the regular gRPC client");
         }
         received.position(received.position() + count);
     }
@@ -98,8 +99,7 @@ final class SmallTls extends InputStream {
         if (result.getStatus() != SSLEngineResult.Status.OK) {
             throw new IOException(
                     "the TLS engine returned the unexpected status " + result.getStatus()
-                            + "; falling back to the"
-                            + " full health check");
+                            + "; retrying the health check with the regular gRPC client");
         }
         Runnable task;
         while ((task = engine.getDelegatedTask()) != null) {

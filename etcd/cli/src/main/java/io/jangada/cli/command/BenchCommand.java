@@ -43,7 +43,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--target", paramLabel = "MEMBERS", defaultValue = "all", description = "Endpoints that receive the load: all (default) or leader.")
     private String target = "";
 
-    @Option(names = "--await", paramLabel = "SECONDS", defaultValue = "10", description = "Timeout for all endpoints to become available (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--await", paramLabel = "SECONDS", defaultValue = "10", description = "How long to wait for all endpoints to become available (default: ${DEFAULT-VALUE}).")
     private int awaitSeconds;
 
     @Option(names = "--keep-keys", description = "Overwrite existing keys and keep them afterwards. By default, no key may exist under --prefix, and the benchmark deletes its keys at the end.")

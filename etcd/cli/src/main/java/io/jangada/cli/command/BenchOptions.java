@@ -61,7 +61,7 @@ final class BenchOptions {
     @Option(names = "--read-percent", paramLabel = "N", defaultValue = "90", description = "Percentage of reads in the mixed benchmark (default: ${DEFAULT-VALUE}).")
     private int readPercent;
 
-    @Option(names = "--watchers", paramLabel = "N", defaultValue = "100", description = "Number of watchers in the watch benchmark. Each watches all keys, and the report counts the events that they receive (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--watchers", paramLabel = "N", defaultValue = "100", description = "Number of watchers in the watch benchmark. Every watcher receives an event for every write of the benchmark (default: ${DEFAULT-VALUE}).")
     private int watcherCount;
 
     @Option(names = "--deadline", paramLabel = "MILLISECONDS", defaultValue = "0", description = "Request timeout; 0 (default) disables it.")

@@ -34,7 +34,7 @@ public final class MakeMirrorCommand implements Callable<Integer> {
     @Option(names = "--no-dest-prefix", description = "Remove the prefix at the destination.")
     private boolean withoutPrefix;
 
-    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Copy only changes starting at this revision; 0 copies all keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "Copy only the changes from this revision on. With 0, the command first copies all existing keys (default: ${DEFAULT-VALUE}).")
     private long revision;
 
     @Option(names = "--max-txn-ops", paramLabel = "N", defaultValue = "128", description = "Maximum operations per destination transaction (default: ${DEFAULT-VALUE}).")

@@ -56,8 +56,8 @@ final class SnapshotPath {
                 throw CommandFailure.error(path
                         + " is not a snapshot file. The database of this etcd"
                         + " member is " + ofEtcd
-                        + "; to restore that file, add --skip-hash-check. It may be"
-                        + " missing the latest writes, which are only in etcd's WAL, so keep etcd's data directory");
+                        + "; to restore that file, add --skip-hash-check. That file may be missing the latest"
+                        + " writes, which are only in etcd's WAL, so keep etcd's data directory");
             }
             if (Files.isDirectory(member.resolve("db"))) {
                 throw CommandFailure.error(path

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     "List each endpoint's 20 heaviest clients over the last 10 to 20 seconds.",
     "",
     "Clients are identified by user, certificate common name or address, in that order.",
-    "With authentication, requires the root role."}, mixinStandardHelpOptions = true)
+    "If authentication is enabled, you need the root role."}, mixinStandardHelpOptions = true)
 public final class TopCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

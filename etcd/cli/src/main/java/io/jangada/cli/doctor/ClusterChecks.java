@@ -228,7 +228,8 @@ public record ClusterChecks(Survey survey) {
         long answering = survey.seen().stream().filter(one -> !one.status().getIsLearner()).count();
         if (survey.seen().stream().anyMatch(one -> one.status().getLeader() == one.id())) {
             return Finding.problem("quorum", fact,
-                    "The cluster has a leader. Check the leader's disk and load, and run jangada doctor again.");
+                    "The read failed although the cluster has a leader. Check the leader's disk and load, and run"
+                            + " jangada doctor again.");
         }
         if (answering <= voters / 2) {
             return Finding.problem("quorum",
@@ -237,7 +238,8 @@ public record ClusterChecks(Survey survey) {
                             + (voters / 2 + 1) + " are needed",
                     QuorumFacts.WAY_OUT);
         }
-        return Finding.problem("quorum", fact + "; no majority has elected a leader",
+        return Finding.problem("quorum",
+                fact + "; no majority of the voters has agreed on a leader",
                 QuorumFacts.WAY_OUT);
     }
 

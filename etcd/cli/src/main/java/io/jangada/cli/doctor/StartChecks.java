@@ -108,8 +108,8 @@ public final class StartChecks {
 
     private static Finding loss(String what) {
         return Finding.warning("data", what,
-                "Check the disk. The member will start, set that data aside, and recover it from the other"
-                        + " members, which must be running.");
+                "Check the disk. The member will start, set the affected data aside, and recover it from the other"
+                        + " members. Those members must be running.");
     }
 
     static Finding refusal(String check, StartException refused) {

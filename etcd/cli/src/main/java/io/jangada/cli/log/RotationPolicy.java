@@ -51,7 +51,10 @@ final class RotationPolicy extends TriggeringPolicyBase<String> implements Rolli
         try {
             backups.add();
         } catch (IOException failed) {
-            throw new RolloverFailure("log rotation failed: cannot rename " + path, failed);
+            throw new RolloverFailure(
+                    "log rotation failed: cannot rename " + path + "; check that its directory"
+                            + " is writable",
+                    failed);
         }
         background.execute(this::cleanUp);
     }

@@ -157,7 +157,7 @@ final class DatabaseDirectory {
         known.forEach(table -> present.remove(text(table.getName())));
         if (!present.isEmpty()) {
             throw new RocksDBException("the database has the unknown tables " + present
-                    + ", which a later version created: run the Jangada release that wrote the database");
+                    + ", which a later version created. Run the Jangada release that wrote the database");
         }
         Batch meta = new Batch();
         List<ColumnFamilyHandle> handles = new ArrayList<>();

@@ -214,7 +214,9 @@ final class NativeLibrary {
                         .getPosixFilePermissions(folder, LinkOption.NOFOLLOW_LINKS)
                         .equals(OURS_ALONE));
         if (!isOurs) {
-            throw new IOException(folder + " must be a directory that only this user can access");
+            throw new IOException(
+                    "the location of the RocksDB library, " + folder + ", must be a directory that"
+                            + " only this user can access");
         }
     }
 

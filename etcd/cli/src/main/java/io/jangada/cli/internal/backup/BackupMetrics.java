@@ -24,14 +24,15 @@ final class BackupMetrics {
                 "Number of the backup chain (one unbroken history) that holds the latest restorable revision.",
                 () -> (double) status.restorable().getChain());
         seconds("segment_timestamp",
-                "The time of the newest stored segment (file of revisions); 0 if none is known.",
+                "The time of the newest incremental backup file; 0 if none is known.",
                 () -> status.lastSegment().getTimeMillis());
         seconds("snapshot_timestamp", "The time of the newest snapshot; 0 if none is known.",
                 status::snapshotMillis);
         seconds("oldest_restorable_timestamp", "Oldest restorable time; 0 if unknown.",
                 status::oldestMillis);
         gauge("incomplete_chains",
-                "Backup chains that are missing history within the retention period.",
+                "Number of chains in the backup that are missing revisions within the retention period. A chain is"
+                        + " a series of snapshots and the revisions between them.",
                 () -> (double) status.incompleteChainCount());
         seconds("keep", "The backup retention period in effect; 0 if unknown.", status::keepMillis);
         seconds("max_lag", "The value of --max-lag.", settings.lagMax()::toMillis);
@@ -41,7 +42,8 @@ final class BackupMetrics {
                 "Errors in reading from the cluster or in using the backup destination.",
                 status::failureCount);
         counter("gaps",
-                "Times that this process could not continue the stored history, and started a new backup chain.",
+                "Number of times that this process could not continue from the last backed-up revision, and had to"
+                        + " start over with a full snapshot.",
                 status::gapCount);
     }
 

@@ -25,15 +25,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Builds a snapshot of one moment of a backup, and restores it as {@code snapshot restore} does. */
-@Command(name = "restore", description = "Restore a point in time to a data directory or snapshot file. Needs no cluster.", mixinStandardHelpOptions = true)
+@Command(name = "restore", description = "Create a data directory or snapshot file from a backup, as of a chosen time or revision. No cluster needs to be running.", mixinStandardHelpOptions = true)
 final class BackupRestoreCommand implements Callable<Integer> {
     @Mixin
     private BackupArguments backup = new BackupArguments();
 
-    @Option(names = "--at", paramLabel = "TIME|REVISION", defaultValue = "latest", description = "The point to restore: a revision, a time such as 10m, 14:05 or 2026-03-01T13:05:30Z, or latest (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--at", paramLabel = "TIME|REVISION", defaultValue = "latest", description = "The point to restore: latest, a revision, or a time such as 10m (ten minutes ago), 14:05 or 2026-03-01T13:05:30Z (default: ${DEFAULT-VALUE}).")
     private String at = "";
 
-    @Option(names = "--to-file", paramLabel = "FILE", description = "Only write a snapshot file, which Jangada or etcd can restore.")
+    @Option(names = "--to-file", paramLabel = "FILE", description = "Write a snapshot file instead of a data directory. Jangada or etcd can restore the file.")
     private @Nullable Path toFile;
 
     @Mixin

@@ -21,7 +21,7 @@ public final class DestinationOptions {
     /** For the help. */
     public static final String DEST = "The backup's location: a directory, or s3://BUCKET/PREFIX.";
 
-    @Option(names = "--s3-endpoint", paramLabel = "URL", description = "S3 endpoint (default: AWS_ENDPOINT_URL, or AWS).")
+    @Option(names = "--s3-endpoint", paramLabel = "URL", description = "S3 endpoint (default: AWS_ENDPOINT_URL if set, otherwise Amazon S3).")
     private String endpoint = "";
     @Option(names = "--s3-region", paramLabel = "REGION", description = "Bucket region (default: AWS_REGION, the profile's region, or us-east-1).")
     private String region = "";

@@ -92,12 +92,12 @@ public final class RestoreOptions {
         try (FileChannel snapshot = FileChannel.open(file)) {
             if (new SnapshotContent(snapshot, snapshot.size()).isClosedByAMove()) {
                 StandardError.say(
-                        "Warning: the restored cluster may refuse writes. The snapshot was taken during a"
-                                + " migration, and a different cluster may be accepting the writes, so keep"
-                                + " clients away from this one. If that other cluster is permanently lost, start"
-                                + " the restored members, and enable writes with:"
-                                + " jangada migrate switch --without-source --endpoints LOST --dest-endpoints"
-                                + " RESTORED (replace LOST and RESTORED with the endpoints of the two clusters)");
+                        "Warning: the restored cluster may refuse writes, because the snapshot was taken during a"
+                                + " migration between two clusters.\n"
+                                + "Keep clients away from the restored cluster: the other cluster may be accepting writes.\n"
+                                + "If the other cluster is permanently lost, start the restored members. Then enable writes with:\n"
+                                + "  jangada migrate switch --without-source --endpoints LOST --dest-endpoints RESTORED\n"
+                                + "LOST and RESTORED stand for the endpoints of the two clusters.");
             }
         }
     }

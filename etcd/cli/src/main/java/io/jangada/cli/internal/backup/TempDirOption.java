@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** The place for the temporary files of a backup command. */
 public final class TempDirOption {
-    @Option(names = "--temp-dir", paramLabel = "DIRECTORY", defaultValue = "${sys:java.io.tmpdir}", description = "Directory for temporary files. Needs free space for two snapshots, plus the revisions written after the snapshot (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--temp-dir", paramLabel = "DIRECTORY", defaultValue = "${sys:java.io.tmpdir}", description = "Directory for temporary files. Needs free space for twice the size of a snapshot, plus the revisions written since that snapshot (default: ${DEFAULT-VALUE}).")
     private Path tempDir = Path.of("");
 
     /** The directory, which exists. */
@@ -31,7 +31,8 @@ public final class TempDirOption {
         return CommandFailure.error(reason + (reason.equals("No space left on device")
                 ? ": --temp-dir " + tempDir + " has "
                         + GoText.size(tempDir.toFile().getUsableSpace())
-                        + " free, and needs space for two snapshots plus the revisions written after the snapshot"
+                        + " free, but needs twice the size of a snapshot, plus space for the revisions written"
+                        + " since that snapshot"
                 : ""));
     }
 }

@@ -26,9 +26,9 @@ record Agreement(List<MemberView> views) {
     Optional<String> splitBrain() {
         return difference("clusters", view -> view.cluster() + " (" + view.origin() + ")")
                 .map(sides -> sides
-                        + ". This is a split brain. First save the data of each cluster, because you will lose the"
-                        + " writes of all but one. Then choose one cluster, uninstall the Helm release, delete the"
-                        + " volume claims of all pods outside that cluster, and install again");
+                        + ". This is a split brain. You can keep the writes of only one cluster, so first save the"
+                        + " data of each. Then choose the cluster to keep, and uninstall the Helm release. Delete"
+                        + " the volume claims of all pods outside that cluster, and install again");
     }
 
     /** Describes the difference, unless all name one leader and the same members. */

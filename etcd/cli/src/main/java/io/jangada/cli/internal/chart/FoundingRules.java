@@ -98,9 +98,10 @@ final class FoundingRules {
     private Decision judge(int replicas, List<Release.Claim> claims) {
         for (Release.Claim claim : claims) {
             if (claim.ordinal() >= replicas) {
-                return new Wait("volume " + claim.ordinal() + " has no pod, and may hold data:"
-                        + " raise the chart value 'members' with helm upgrade, or delete the volume's claim if you"
-                        + " accept losing that data");
+                return new Wait("volume " + claim.ordinal()
+                        + " has no pod, and may hold data. To give it a pod,"
+                        + " raise the chart value 'members' with helm upgrade. Or, if you accept losing that data,"
+                        + " delete the volume's PersistentVolumeClaim");
             }
             if (claim.isTerminating()) {
                 return new Wait("the volume claim of pod " + claim.ordinal()
@@ -110,7 +111,8 @@ final class FoundingRules {
         return self < replicas && claims.size() == replicas
                 ? new Found(claims)
                 : new Wait(claims.size() + " of " + replicas
-                        + " pods have a claim, but bootstrapping a new cluster needs a volume claim for every pod");
+                        + " pods have a claim (PersistentVolumeClaim). A new cluster is bootstrapped only when"
+                        + " every pod has one");
     }
 
     /** The ID of the cluster that this pod would found; empty if it would found none. */
@@ -152,8 +154,8 @@ final class FoundingRules {
                 Optional.of("runs an earlier version, and may hold data");
             case PodReport.Member(var view) when view.hasEntries() -> Optional.of("holds data");
             case PodReport.Member(var view) -> unlessProposed(view.cluster(),
-                    "belongs to a cluster that was bootstrapped with a different set of volumes; that pod has not"
-                            + " seen a leader yet");
+                    "belongs to a cluster that was bootstrapped with a different set of volumes; waiting for that"
+                            + " cluster to elect a leader");
             case PodReport.Empty empty ->
                 unlessProposed(empty.proposal(), "has not agreed to bootstrap this cluster yet");
         };

@@ -94,8 +94,8 @@ public final class PodStart {
             volume.endFounding();
         } catch (IOException failed) {
             LOGGER.warn(
-                    "the cluster is bootstrapped, but the pod cannot delete the file 'founding', which marks a"
-                            + " bootstrap in progress; check the volume: {}",
+                    "the cluster was bootstrapped, but the temporary marker file 'founding' could not be deleted."
+                            + " Check the pod's volume: {}",
                     FileErrors.message(failed));
         }
     }
@@ -153,8 +153,8 @@ public final class PodStart {
             case FoundingRules.Wait(String reason) -> {
                 port.explain(unused
                         .map(directory -> directory
-                                + " holds a member's data, but is not the --data-dir, so this pod does not"
-                                + " bootstrap a new cluster: check whether --data-dir has changed")
+                                + " holds a member's data, but is not the --data-dir. This pod will not bootstrap"
+                                + " a new cluster. Check whether --data-dir was changed")
                         .orElse(reason));
                 yield Optional.empty();
             }
@@ -173,7 +173,7 @@ public final class PodStart {
             return Optional.of(config);
         } catch (StartException refused) {
             port.explain(
-                    "the pod must join the existing cluster, but no running member lists this pod yet ("
+                    "waiting to join the existing cluster: no running member lists this pod yet in its member list ("
                             + refused.getMessage() + ")");
             return Optional.empty();
         }

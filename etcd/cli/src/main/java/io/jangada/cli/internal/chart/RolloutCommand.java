@@ -24,13 +24,13 @@ public final class RolloutCommand implements Callable<Integer> {
     @Option(names = "--members", required = true, paramLabel = "N", description = "Desired number of members.")
     private int wanted;
 
-    @Option(names = "--peer-url", required = true, paramLabel = "URL", description = "A pod's peer URL. Specify it once for every possible pod of the release, in order.")
+    @Option(names = "--peer-url", required = true, paramLabel = "URL", description = "A pod's peer URL. Repeat the flag for each pod that the Helm release can have, starting with pod 0.")
     private List<String> peerUrls = new ArrayList<>();
 
     @Option(names = "--service-account", required = true, paramLabel = "DIRECTORY", description = "Directory with the pod's service account files.")
     private Path account = Path.of("");
 
-    @Option(names = "--shrink", description = "Only remove the surplus members, while their pods still exist.")
+    @Option(names = "--shrink", description = "Only remove members until the cluster has --members of them. This step runs before their pods are deleted.")
     private boolean shrinks;
 
     /** Flags that picocli will set. */

@@ -145,8 +145,8 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
 
     private String explain(int ordinal) {
         if (isLosingVolume(ordinal)) {
-            return ": its claim is being deleted. Deleting the pod will delete the pod's data. If a majority of"
-                    + " the members keep their volumes, delete the pod too. Otherwise save a snapshot first";
+            return ": its claim is being deleted, so the pod's data will be lost when you delete the pod. If a"
+                    + " majority of the members keep their volumes, delete the pod. Otherwise save a snapshot first";
         }
         PodReport report = release.pod(ordinal).map(Release.Pod::report)
                 .orElse(new PodReport.Silent("it does not exist"));

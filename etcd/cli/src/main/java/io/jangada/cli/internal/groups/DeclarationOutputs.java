@@ -10,11 +10,12 @@ final class DeclarationOutputs {
 
     static Output plan(long group, PlannedDeclaration plan) {
         Output output = table(group, plan);
-        output.note("Hosts " + hex(plan.hosts()) + " have no evidence that group " + group
-                + " ever had a leader. If a host is missing from this list, add it to --hosts.");
+        output.note("Checked the hosts " + hex(plan.hosts()) + ", and found no sign that group "
+                + group
+                + " ever had a leader. If the application has other hosts, add them to --hosts.");
         output.note("Members " + hex(plan.waiting())
-                + " would start to vote, although their hosts have lost data in the past. If the lost data"
-                + " included writes to this group, the group would start over without those writes.");
+                + " would start to vote. Their hosts have lost data in the past. If that data included writes to"
+                + " this group, the group would start over without those writes.");
         output.note(
                 "Nothing has changed yet. If you are certain that the group has never run, run the command again with --confirm "
                         + plan.id());

@@ -38,7 +38,7 @@ public final class GroupsCommand {
         return options.run(admin -> GroupOutputs.show(group, admin.show(group)));
     }
 
-    @Command(name = "add", description = "Add a member whose host has started the group with GroupStart.JOIN.", mixinStandardHelpOptions = true)
+    @Command(name = "add", description = "Add a member to a group. First, your application must start the group on the new member's machine, in join mode (GroupStart.JOIN).", mixinStandardHelpOptions = true)
     int add(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
             @Parameters(paramLabel = "MEMBER", description = MEMBER) String member,
@@ -72,7 +72,7 @@ public final class GroupsCommand {
         return options.run(admin -> GroupOutputs.members(group, admin.remove(group, id)));
     }
 
-    @Command(name = "move", description = "Move a voter to a host that has started the group with GroupStart.JOIN.", mixinStandardHelpOptions = true)
+    @Command(name = "move", description = "Replace the voter FROM with the new member TO. First, your application must start the group on the new member's machine, in join mode (GroupStart.JOIN).", mixinStandardHelpOptions = true)
     int move(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
             @Parameters(paramLabel = "FROM", description = MEMBER) String from,
@@ -116,7 +116,7 @@ public final class GroupsCommand {
         });
     }
 
-    @Command(name = "export", description = "Back up a group to a host's export directory.", mixinStandardHelpOptions = true)
+    @Command(name = "export", description = "Back up a group to a file. A member writes the file to the export directory on its own machine.", mixinStandardHelpOptions = true)
     int export(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
             @Parameters(paramLabel = "NAME", description = "File name. Overwrites an existing file.") String name,
@@ -128,14 +128,14 @@ public final class GroupsCommand {
         });
     }
 
-    @Command(name = "compare", description = "Compare the members' states. Fails unless all are equal.", mixinStandardHelpOptions = true)
+    @Command(name = "compare", description = "Compare the state machines of a group's members. The command fails unless all hold the same data.", mixinStandardHelpOptions = true)
     int compare(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group)
             throws IOException, InterruptedException {
         return options.run(admin -> GroupOutputs.comparison(group, admin.compare(group)));
     }
 
-    @Command(name = "recover", description = "Print a disaster recovery plan for a group that has lost quorum. Executes it only with --confirm, which may lose writes.", mixinStandardHelpOptions = true)
+    @Command(name = "recover", description = "Print a disaster recovery plan for a group that has lost quorum. Pass --confirm to execute the plan. A recovery may lose writes.", mixinStandardHelpOptions = true)
     int recover(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
             @Option(names = "--member", paramLabel = "ID", description = "Surviving member to recover from (default: the one with the most up-to-date log).") @Nullable String member,
@@ -159,7 +159,7 @@ public final class GroupsCommand {
                 admin -> RecoveryOutputs.recovered(group, confirmed, admin.recover(group, plan)));
     }
 
-    @Command(name = "declare-new", description = "Allow a new group to elect its first leader. Use this if the members refuse to vote because their hosts once lost data (reported as lost-data). The command checks that no host has a record of the group running, and prints a plan. Pass --confirm to execute the plan.", mixinStandardHelpOptions = true)
+    @Command(name = "declare-new", description = "Allow a new group to elect its first leader. After a host has lost data, its members can refuse to vote even in a new group (reported as lost-data). This command checks that no host has a record of the group ever running, and prints a plan. Pass --confirm to execute the plan.", mixinStandardHelpOptions = true)
     int declareNew(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group,
             @Option(names = "--confirm", paramLabel = "PLAN", description = "Confirm that the group has never run, and execute the plan with this ID.") @Nullable String plan)

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 
 /** The flags that all commands of {@code jangada groups} have. */
 final class GroupsOptions {
-    @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "Addresses where one or more of the application's hosts accept clients (ClientService). The command discovers the other hosts.")
+    @Option(names = "--hosts", split = ",", paramLabel = "HOST:PORT", description = "Client addresses of one or more instances of your application (the port of its ClientService). The command discovers the other instances.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(names = "--cluster-id", paramLabel = "ID", description = "Hexadecimal cluster ID.")

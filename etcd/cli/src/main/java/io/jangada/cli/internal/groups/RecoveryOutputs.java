@@ -30,16 +30,16 @@ final class RecoveryOutputs {
                         + plan.id());
         if (!plan.abandonedGenerations().isEmpty()) {
             output.warn(
-                    "this group has been recovered before. Each recovery starts a new, numbered generation of the"
-                            + " group. This plan loses all writes made in these generations: "
+                    "this group has been recovered before. This plan discards all writes accepted by the groups"
+                            + " that these earlier recoveries created (listed by generation number): "
                             + plan.abandonedGenerations());
         }
         plan.missing().stream().filter(survey.hosts()::containsKey)
                 .forEach(id -> output.warn("the host of the missing member "
                         + Long.toHexString(id)
-                        + " is up, so you may not need a recovery. If that host has the group's data, start or"
-                        + " reconnect the group there first. If that host reports lost data, check that it started"
-                        + " on the right volume"));
+                        + " is up, so you may not need a recovery. Check that host first. If it has the group's"
+                        + " data, start or reconnect the group there. If it reports lost data, check that it uses"
+                        + " the right volume"));
         return GroupOutputs.withWarnings(output, survey);
     }
 
@@ -56,11 +56,12 @@ final class RecoveryOutputs {
                         + ", or have that application start the group. Wait until the group has a leader.");
         output.note("To bring an old member back, add its host to --hosts, and then:");
         output.note(
-                "  1. Save its writes: jangada groups export " + group + " NAME --member MEMBER");
+                "  1. Save the member's writes: jangada groups export " + group
+                        + " NAME --member MEMBER");
         output.note(
-                "  2. In that member's application, destroy the group, delete its state, and start the group with"
-                        + " GroupStart.JOIN.");
-        output.note("  3. jangada groups add " + group + " MEMBER ADDRESS");
+                "  2. In that member's application, destroy the group and delete the group's state. Then start the"
+                        + " group with GroupStart.JOIN.");
+        output.note("  3. Add the member: jangada groups add " + group + " MEMBER ADDRESS");
         return output;
     }
 }

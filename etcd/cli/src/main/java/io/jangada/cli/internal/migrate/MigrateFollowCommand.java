@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** See {@link Follow}. */
-@Command(name = "follow", description = "Copy the source to the target, and replicate changes until the switch. If interrupted, run it again.", mixinStandardHelpOptions = true)
+@Command(name = "follow", description = "Copy the source cluster to the target cluster, and replicate changes until you run \"migrate switch\". If interrupted, run it again.", mixinStandardHelpOptions = true)
 public final class MigrateFollowCommand implements Callable<Integer> {
     @Mixin
     private MoveOptions options = new MoveOptions();
@@ -19,10 +19,10 @@ public final class MigrateFollowCommand implements Callable<Integer> {
     @Option(names = "--hash-interval", paramLabel = "DURATION", defaultValue = "5m", converter = GoDurationConverter.class, description = "How often to compare the data hashes of source and target (default: ${DEFAULT-VALUE}).")
     private Duration hashInterval = Duration.ZERO;
 
-    @Option(names = "--dest-unguarded", description = "Allow an etcd target without authentication. Nothing can block client writes there, so keep all clients away from it.")
+    @Option(names = "--dest-unguarded", description = "Allow the target to be an etcd cluster with authentication disabled. The migration cannot block writes to such a target, so make sure that no client uses it.")
     private boolean mayBeUnguarded;
 
-    @Option(names = "--trust-revision", paramLabel = "N", description = "Replicate even if the two histories cannot be compared, provided that the target is at revision N. If the source was restored from a backup, the target loses the writes made after that backup.")
+    @Option(names = "--trust-revision", paramLabel = "N", description = "Replicate even if the command cannot verify that the source and the target have the same history. N must be the target's current revision. Caution: if the source was restored from a backup, the target loses the writes made after that backup.")
     private long trustedRevision;
 
     @Override

@@ -21,7 +21,7 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
     @Mixin
     private MoveOptions options = new MoveOptions();
 
-    @Option(names = "--max-pause", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, description = "Time limit for the final comparison, during which writes are blocked. If it is exceeded, the switch is cancelled and the source accepts writes again (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--max-pause", paramLabel = "DURATION", defaultValue = "2s", converter = GoDurationConverter.class, description = "How long writes may be blocked while the two clusters are compared. If the comparison takes longer, the switch is cancelled and the source accepts writes again (default: ${DEFAULT-VALUE}).")
     private Duration pauseMax = Duration.ZERO;
 
     @Option(names = "--wait", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "Timeout for the target to catch up, or for a cluster to respond (default: ${DEFAULT-VALUE}).")
@@ -30,7 +30,7 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
     @Option(names = "--abort", description = "Cancel an interrupted switch, so that the source accepts writes again.")
     private boolean aborts;
 
-    @Option(names = "--without-source", description = "Fail over from a permanently lost source. You lose the writes that the target has not received.")
+    @Option(names = "--without-source", description = "Enable writes on the target when the source cluster is permanently lost. You lose the writes that the target has not received.")
     private boolean isSourceLost;
 
     @Option(names = "--force", description = "Switch to the target even if its data differs from the source's. No keys are deleted.")

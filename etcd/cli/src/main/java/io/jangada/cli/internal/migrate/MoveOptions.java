@@ -21,7 +21,7 @@ final class MoveOptions {
     @Mixin
     private ClientOptions source = new ClientOptions();
 
-    @Option(names = "--dest-endpoints", split = ",", required = true, paramLabel = "[https://]HOST:PORT", description = "Target endpoints; --endpoints names the source.")
+    @Option(names = "--dest-endpoints", split = ",", required = true, paramLabel = "[https://]HOST:PORT", description = "Endpoints of the target cluster. Use --endpoints for the source cluster.")
     private List<String> endpoints = List.of();
 
     @Mixin

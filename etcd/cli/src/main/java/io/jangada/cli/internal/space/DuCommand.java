@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Shows what fills the quota. */
 @Command(name = "du", description = {
     "Show quota usage by prefix and key.", "",
-    "Sizes include history and deleted keys. With authentication, requires the root role."}, mixinStandardHelpOptions = true)
+    "Sizes include history and deleted keys. If authentication is enabled, you need the root role."}, mixinStandardHelpOptions = true)
 public final class DuCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -42,14 +42,14 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--kubernetes-namespace", paramLabel = "NAME", description = "Select this Kubernetes namespace and its objects. KEY is the API server's --etcd-prefix, usually /registry.")
     private @Nullable String namespaceName;
 
-    @Option(names = "--at", paramLabel = "TIME|REVISION", description = "The point to restore the keys from: a revision before the deletion or, with --backup, a time such as 10m or 14:05.")
+    @Option(names = "--at", paramLabel = "TIME|REVISION", description = "Restore the keys as they were at this revision, which must be before the deletion. With --backup, you can also give a time, such as 14:05 or 10m (ten minutes ago).")
     private @Nullable String at;
 
     @Option(names = "--backup", paramLabel = "DEST", description = "Read history from this backup. "
             + DestinationOptions.DEST)
     private @Nullable String backup;
 
-    @Option(names = "--chain", paramLabel = "N", description = "Use chain N from \"backup list\", even if it may have been recorded from a different cluster or history.")
+    @Option(names = "--chain", paramLabel = "N", description = "Read the history that \"backup list\" shows as chain N. Caution: the command then accepts that history even if it may not belong to this cluster.")
     private long chain;
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
@@ -61,7 +61,7 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--ignore-history", description = "Restore each missing key without checking whether it was written again after its deletion.")
     private boolean ignoresHistory;
 
-    @Option(names = "--allow-gaps", description = "Restore the keys even if some revisions since --at cannot be checked for later writes.")
+    @Option(names = "--allow-gaps", description = "Restore the keys even if part of the history after --at is unavailable. The command cannot tell whether the keys changed during that part.")
     private boolean allowsGaps;
 
     @Option(names = "--assume-active", description = "Confirm that the Kubernetes namespace was not yet terminating at the point given by --at. The command cannot check this if the Namespace object is encrypted.")
@@ -131,7 +131,8 @@ public final class UndoCommand implements Callable<Integer> {
         }
         if (at == null && (isConfirmed || overwrites || ignoresHistory || allowsGaps)) {
             throw CommandFailure.badArguments(
-                    "--yes, --overwrite, --allow-gaps and --ignore-history need --at. Leave them out to list the recent deletions");
+                    "--yes, --overwrite, --allow-gaps and --ignore-history need --at. To list the recent deletions"
+                            + " instead, omit these flags");
         }
         if (assumesActive && (at == null || namespaceName == null)) {
             throw CommandFailure
@@ -153,7 +154,8 @@ public final class UndoCommand implements Callable<Integer> {
         Console console = System.console();
         if (console == null || !isTerminal(console)) {
             throw CommandFailure
-                    .error("nothing was written: without a terminal, confirm the plan with --yes");
+                    .error("nothing was written: the command cannot ask for confirmation without a terminal. Pass"
+                            + " --yes to confirm");
         }
         String answer = console.readLine("Write these keys? [y/N] ");
         return answer != null && answer.strip().matches("(?i)y|yes");
