@@ -24,8 +24,8 @@ record Link(ChangeId id, long changes, ChangeId previous) {
                 || !previous.isBefore(id)) {
             throw new IllegalArgumentException(
                     "corrupt key history: the " + id
-                            + " has an invalid link to the key's previous write"
-                            + " (previous write: " + previous + ", total writes: " + changes + ")");
+                            + " does not point to a valid previous write of the same key. It is stored as write number "
+                            + changes + " of the key, and points to: " + previous);
         }
     }
 

@@ -136,7 +136,7 @@ final class Lookback implements AutoCloseable {
                         "a revision of a key is missing from the database: " + id));
         if (!found.link().id().equals(id)) {
             throw new CorruptStoreException(
-                    "a database record has the wrong content: expected the " + id
+                    "a database record is corrupt: expected the " + id
                             + ", but found the " + found.link().id());
         }
         return found;

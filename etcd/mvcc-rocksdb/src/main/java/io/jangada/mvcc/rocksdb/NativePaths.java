@@ -29,17 +29,18 @@ final class NativePaths {
         int highest = path.codePoints().max().orElse(0);
         if (Character.isSupplementaryCodePoint(highest)) {
             throw refusal(path, highest,
-                    "no characters beyond U+FFFF: use a different path, such as a symbolic link to the directory");
+                    "Use a path with no characters beyond U+FFFF, such as a symbolic link to the directory");
         }
         if (highest > ASCII_MAX && !encoding.equals(StandardCharsets.UTF_8)) {
-            throw refusal(path, highest, "only ASCII while the locale's encoding is " + encoding
-                    + ": use a different path, or a UTF-8 locale");
+            throw refusal(path, highest,
+                    "Only ASCII is supported while the locale's encoding is " + encoding
+                            + ": use a different path, or a UTF-8 locale");
         }
     }
 
-    private static IOException refusal(String path, int character, String limit) {
+    private static IOException refusal(String path, int character, String advice) {
         return new IOException(String.format(Locale.ROOT,
-                "the path %s has the character U+%04X, but RocksDB supports %s", path, character,
-                limit));
+                "RocksDB cannot use the path %s, which contains the character U+%04X. %s", path,
+                character, advice));
     }
 }

@@ -190,9 +190,9 @@ final class StandbyApplier {
         WriteTxn txn = write(writes);
         if (txn.revision() == txn.beginRevision()) {
             txn.rollback();
-            throw new Refusal("revision " + (batch.revision() + 1)
-                    + " would change no key on the standby, so it"
-                    + " cannot be replicated");
+            throw new Refusal("cannot replicate revision " + (batch.revision() + 1)
+                    + " from the source: a revision must change at least one key, but this one would change no key"
+                    + " on the standby");
         }
         txn.commit();
         if (writes.getRevokedLease() != 0) {

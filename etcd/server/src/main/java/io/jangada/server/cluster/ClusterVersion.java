@@ -180,9 +180,9 @@ public final class ClusterVersion {
                     public void done(MessageLite response, long revision) {
                         if (endsAnUpgrade) {
                             LOGGER.info(
-                                    "all members know a newer version, and the cluster uses it from now on: this"
-                                            + " is the version of the replicated data format. Members can no"
-                                            + " longer be downgraded to a release that does not support it version={}",
+                                    "all members know a newer version, and the cluster uses it from now on: the"
+                                            + " cluster has upgraded its data format. Members can no longer be"
+                                            + " downgraded to a release that does not support the new format version={}",
                                     next);
                         }
                         done.run();

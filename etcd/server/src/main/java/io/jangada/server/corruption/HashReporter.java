@@ -93,8 +93,8 @@ final class HashReporter {
             hash = view.stateHash();
         } catch (CorruptStoreException damaged) {
             LOGGER.error(
-                    "the corruption check cannot read this member's database, and reports a hash mismatch:"
-                            + " check the disk revision={}",
+                    "the corruption check cannot read this member's database, and reports a hash mismatch: check"
+                            + " the disk for errors revision={}",
                     view.revision(), damaged);
         }
         return hash(view.revision(), view.compactRevision(), hash);
@@ -107,7 +107,7 @@ final class HashReporter {
         } catch (CorruptStoreException | MvccException damaged) {
             LOGGER.error(
                     "the compaction hash check cannot read this member's key history, and will report a hash"
-                            + " mismatch: check the disk revision={}",
+                            + " mismatch: check the disk for errors revision={}",
                     revision, damaged);
             return hash(revision, view.compactRevision(), -1);
         }

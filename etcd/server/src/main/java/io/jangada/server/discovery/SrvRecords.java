@@ -82,8 +82,9 @@ public final class SrvRecords {
                     + dns.domain() + ": " + failed.getMessage(), failed);
         }
         if (urls.isEmpty()) {
-            throw new DiscoveryException("discovery: no SRV records " + tls + " or " + plain
-                    + " have a target that resolves to an address: check --discovery-srv and the DNS records");
+            throw new DiscoveryException(
+                    "discovery: found no SRV records with a resolvable host name at " + tls + " or "
+                            + plain + ": check --discovery-srv and the DNS records");
         }
         return urls;
     }

@@ -71,8 +71,8 @@ record ChecksEndpoint(String name, Supplier<Optional<LocalMember>> member, List<
         for (String label : excluded) {
             if (checks.stream().noneMatch(check -> check.label().equals(label))) {
                 LOGGER.warn(
-                        "ignored an unknown health check in the exclude parameter of a /livez or /readyz"
-                                + " request check={}",
+                        "a /livez or /readyz request asked to exclude a health check that does not exist; the name"
+                                + " is ignored check={}",
                         label);
             }
         }

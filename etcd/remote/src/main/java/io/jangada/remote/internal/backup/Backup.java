@@ -152,8 +152,8 @@ public final class Backup {
         if (isNewcomer && mayWriterCloseGap(end)) {
             job.say("waiting: another \"backup run\" process is writing backup chain "
                     + end.last().header().getChain()
-                    + ". That process may be about to store revisions that this process cannot read, because the"
-                    + " cluster has compacted them");
+                    + ". The cluster has compacted the next revisions, so this process cannot read them. The other"
+                    + " process may still add them to the backup");
             awaitStop(Calls.deadline(
                     new Takeover(end.last().header(), job.nowMillis(), job.settings()).patience()));
             return lastSegment();

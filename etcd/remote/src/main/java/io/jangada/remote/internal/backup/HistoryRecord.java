@@ -52,7 +52,7 @@ final class HistoryRecord {
         if (isPeriodHidden && settings.keep().isEmpty()) {
             first.getRetentionBuilder().setKeepMillis(UNLIMITED.toMillis());
             progress.say(
-                    "keeping all files, because the backup files that record the retention period are unreadable."
+                    "keeping all files, because the retention period cannot be read from the backup."
                             + " To set the period, restart this command with --keep");
         }
     }
@@ -119,8 +119,8 @@ final class HistoryRecord {
         return Optional
                 .of("keeping " + kept
                         + ". This process does not shorten the retention period, because a second \"backup run\""
-                        + " may be using DEST. To set the period, stop every \"backup run\" on DEST, and start"
-                        + " one with --keep. Wait three minutes between these two steps if a process was killed or DEST is full");
+                        + " may be using DEST. To change the period, first stop every \"backup run\" on DEST. If"
+                        + " one was killed or DEST is full, wait three minutes. Then start one with --keep");
     }
 
     private void notice(String line) {

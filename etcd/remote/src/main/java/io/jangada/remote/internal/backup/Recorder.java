@@ -264,9 +264,10 @@ final class Recorder implements AutoCloseable {
             while (segments.hasNext() && last().header().getRevision() <= received) {
                 Segment next = segments.next();
                 if (!appender.matches(next)) {
-                    job.say("warning: " + last().next()
-                            + " was written by a different process, and does not match this cluster's revisions."
-                            + " This command will check again whether to continue this backup chain or start a new one");
+                    job.say("warning: the backup file " + last().next()
+                            + " was written by a different process, and does not match this cluster's history."
+                            + " This command now checks whether it can continue the existing chain of backup"
+                            + " files, or must start a new one");
                     return false;
                 }
                 if (next.content().getObservation().hasUsers()) {

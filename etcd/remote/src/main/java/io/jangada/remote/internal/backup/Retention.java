@@ -137,7 +137,8 @@ final class Retention {
         expiry.periodsMillis(keepMillis).forEach((chain, millis) -> {
             if (keepMillis > 0 && millis > keepMillis) {
                 job.say("keeping backup chain " + chain + " for " + Coverage.periodText(millis)
-                        + " (its own retention period), because it may belong to a different cluster");
+                        + " (the retention period stored with it). --keep does not apply, because these files may"
+                        + " be from a different cluster");
             }
         });
     }
@@ -153,10 +154,10 @@ final class Retention {
         plan(last);
         if (expired.isEmpty()) {
             job.say("cannot free space in DEST, because no backup file has expired. If DEST is full, add space. To"
-                    + " keep less history instead, wait three minutes, and restart this command with a shorter --keep."
-                    + " Files expire only once the history in \"backup list\" is longer than --keep plus"
-                    + " --snapshot-interval. --keep does not"
-                    + " apply to backup chains that may be from a different cluster; copy those elsewhere, and then remove them");
+                    + " keep less history instead, wait three minutes, and restart this command with a shorter"
+                    + " --keep. Choose it so that --keep plus --snapshot-interval is less than the history that"
+                    + " \"backup list\" shows. --keep does not apply to backups that may be from a different"
+                    + " cluster. Copy those elsewhere, and then remove them");
         }
         if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {
             delete();

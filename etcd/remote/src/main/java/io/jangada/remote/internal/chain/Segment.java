@@ -44,7 +44,7 @@ public record Segment(BackupSegment content, ByteString sha256, ByteString packe
     public void requireAfter(ByteString previous) throws DamagedFileException {
         if (!header().getPrevious().equals(previous)) {
             throw new DamagedFileException(FileName.of(header(), FileName.Kind.SEGMENT),
-                    "expects the previous backup file to have a different checksum, so one of the two files"
+                    "records a checksum of the previous backup file, and that checksum does not match. One of the two files"
                             + " is corrupt or was replaced");
         }
     }

@@ -50,7 +50,7 @@ public final class Witness {
         }
         if (end.get() != revision) {
             return notCompared(chain,
-                    "a comparison needs both at the same revision. The backup chain ends at revision "
+                    "the backup and the cluster are at different revisions. The backup ends at revision "
                             + end.get() + ", but the cluster was read"
                             + " at revision " + revision);
         }

@@ -117,7 +117,7 @@ record Access(Move move) {
             unfence(etcd, List.of(fence));
         } else {
             move.progress().say(
-                    "blocked writes on the target with a CORRUPT alarm. The alarm is deliberate: it ensures that"
+                    "deliberately raised a CORRUPT alarm on the target to block writes. The alarm ensures that"
                             + " the target's leases do not expire before you run this command again");
         }
     }

@@ -115,8 +115,8 @@ final class Attempt {
         for (Deadline round = Calls.deadline(Duration.ZERO); round.isExpired();) {
             if (end.isExpired()) {
                 throw notFollowing(
-                        "the target's replication lag is too high to switch: it must be below a quarter"
-                                + " of --max-pause");
+                        "the target is too far behind the source to switch. It must be able to catch up within a"
+                                + " quarter of --max-pause");
             }
             leases.read();
             round = Calls.deadline(pauseMax.dividedBy(4));
@@ -148,7 +148,7 @@ final class Attempt {
         if (difference.isPresent()) {
             throw Calls.notYet(difference.get() + (move.target().isJangada()
                     ? ""
-                    : ". An etcd target cannot update a lease that has keys attached: if this error repeats, run"
+                    : ". An etcd target cannot update a lease that has keys attached. If this error repeats, run"
                             + " \"migrate switch\" after that lease has expired"));
         }
         if (!target.hasUsers()) {

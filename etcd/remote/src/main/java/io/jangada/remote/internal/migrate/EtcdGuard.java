@@ -73,7 +73,7 @@ final class EtcdGuard {
             if (name.startsWith(TWIN) || isMark(name)) {
                 throw CommandFailure.error("the source has the role "
                         + GoText.quoted(role.getName())
-                        + ", but a migration to etcd reserves this name prefix for its own roles: recreate the"
+                        + ", whose name starts with a prefix that the migration reserves for its own use. Recreate the"
                         + " role under a different name");
             }
             if (!name.equals(Side.ROOT) && !readOnly(role).equals(role)) {

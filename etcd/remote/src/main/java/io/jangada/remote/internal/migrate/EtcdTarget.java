@@ -95,8 +95,8 @@ final class EtcdTarget implements Target {
         if (revision != skippedCompaction && mayPutADeletedKey(revision)) {
             skippedCompaction = revision;
             move.progress().say("skipping the compaction at revision " + revision
-                    + " on the target. This revision may delete and recreate a key, and an etcd bug would lose"
-                    + " that key in the compaction. The target waits for the next compaction instead");
+                    + " on the target. This avoids an etcd bug, which loses a key that is deleted and recreated at"
+                    + " exactly the compacted revision. The target waits for the next compaction instead");
         }
         return revision != skippedCompaction;
     }

@@ -48,8 +48,8 @@ record EtcdWriter(Side side) {
             int index = EtcdReplay.applied(answer).orElseThrow(() -> Calls.failure(Status.ABORTED,
                     "cannot replay the source's changes from revision "
                             + steps.getFirst().revision().number()
-                            + ", because the target's keys are not in the"
-                            + " expected state"));
+                            + ", because the keys on the target are not what this command expected. Check whether"
+                            + " a different client writes to the target"));
             requireRevision(steps.get(index), answer.getHeader());
         }
         return replay.count();

@@ -145,7 +145,8 @@ public final class Follow {
         boolean isAlone = look.state() == State.SOURCE_SILENT && look.target().follows();
         if (isAlone && revisionAlone != 0 && look.target().revision() > revisionAlone) {
             throw look.as(look.state(),
-                    "clients are writing to the target, so this command stops renewing the target's leases")
+                    "clients are writing to the target while the source does not respond. This command no longer"
+                            + " keeps the target's leases alive, so the clients must renew their own leases")
                     .told().obstacle(Action.REFUSE);
         }
         revisionAlone = isAlone ? look.target().revision() : 0;
@@ -273,7 +274,7 @@ public final class Follow {
         }
         move.progress()
                 .sometimes(() -> "the target is at revision " + revision + ", "
-                        + (move.source().revision() - revision) + " behind"
+                        + (move.source().revision() - revision) + " revision(s) behind the source"
                         + (move.source().alarms().stream().noneMatch(Fences::isFence)
                                 ? ""
                                 : "; \"migrate switch\" has blocked writes on the source"));

@@ -67,7 +67,8 @@ final class Histories {
         long revision = behind.revision();
         long aheadRevision = ahead.revision();
         if (revision > aheadRevision) {
-            throw new Diverged("the " + behind.name() + " is at revision " + revision + ", but the "
+            throw new Diverged("the " + behind.name() + " is unexpectedly ahead: it is at revision "
+                    + revision + ", but the "
                     + ahead.name() + " has reached only revision " + aheadRevision);
         }
         if (record.getHasCopiedUsers()
@@ -87,7 +88,7 @@ final class Histories {
             return Optional.of(isFilling
                     ? "copying a snapshot to the " + behind.name() + " was interrupted"
                     : "the " + ahead.name() + " has compacted revision " + revision
-                            + ", which is the latest revision of the " + behind.name());
+                            + ", and the " + behind.name() + " is still at that revision");
         }
         areEqualUpTo(revision);
         return Optional.empty();

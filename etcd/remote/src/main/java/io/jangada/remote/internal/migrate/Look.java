@@ -122,7 +122,8 @@ record Look(Move move, State state, Optional<Standing> ofSource, Optional<Standi
     private Look withSourceBehind() {
         return move.histories().doubt(move.target(), move.source())
                 .map(doubt -> as(state,
-                        doubt + ", so the histories cannot be compared. If the target was restored from a backup,"
+                        doubt + ", so this command cannot check that the source and the target have the same"
+                                + " history. If the target was restored from a backup,"
                                 + " keep the source's data"))
                 .orElse(this);
     }

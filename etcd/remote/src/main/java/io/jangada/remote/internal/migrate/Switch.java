@@ -158,8 +158,8 @@ public final class Switch {
             Standing target = Standing.of(move.target());
             if (target.isFenced() && !target.record().hasSourceMembers()) {
                 throw CommandFailure.error(Look.describe(move.target(), Optional.of(target))
-                        + ". A different cluster may have taken over the writes. Pass that cluster's addresses in"
-                        + " --endpoints, even if it no longer exists");
+                        + ". A migration may have switched its writes to a different cluster. Pass that cluster's addresses in"
+                        + " --endpoints, even if that cluster no longer exists");
             }
             return target.record().getSourceMembers().getEndpointsList();
         });
@@ -206,12 +206,13 @@ public final class Switch {
         requireOpen(target, after);
         if (!target.isJangada() && EtcdGuard.lacksWriters(target)) {
             move.progress().say(
-                    "only the root role has write permission on the target. An earlier release of this command may"
-                            + " have removed the other roles' write permissions. If so, grant those permissions again.");
+                    "only the root role has write permission on the target. If other roles should be able to"
+                            + " write, grant their permissions again: a migration with an earlier Jangada release"
+                            + " may have removed them.");
         }
         move.progress().say("the target is open for writes, at revision " + after.revision() + ". "
                 + (wasOpen
-                        ? "It already accepted writes before this command, so check that it has your data."
+                        ? "The target was accepting writes before this command ran, so check that it has your data."
                         : look.spelledOut(
                                 "Any writes that had not been replicated from the source are missing. If the"
                                         + " source comes back, keep its clients away, and run `switch`.")));

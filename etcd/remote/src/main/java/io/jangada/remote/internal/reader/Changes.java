@@ -331,7 +331,8 @@ public final class Changes
 
     NeedsSnapshot tooLarge() {
         return new NeedsSnapshot("the events after revision " + received()
-                + " exceed an eighth of this command's heap, which is the size limit for one watch response");
+                + " exceed an eighth of this command's heap. To read them in one watch response, this command"
+                + " needs a larger Java heap");
     }
 
     @Override

@@ -63,8 +63,9 @@ public final class UserReader {
         return side.metric("etcd_debugging_auth_revision").orElseThrow(() -> Calls.failure(
                 Status.NOT_FOUND,
                 "the " + side.name()
-                        + " does not report etcd_debugging_auth_revision at /metrics on its client"
-                        + " port; with etcd 3.4, this command needs that metric to detect user changes"));
+                        + " does not report etcd_debugging_auth_revision at /metrics on its client port. This"
+                        + " command needs that metric to detect changes to users in etcd 3.4. Check that /metrics"
+                        + " is reachable there"));
     }
 
     private boolean checksPasswords() {

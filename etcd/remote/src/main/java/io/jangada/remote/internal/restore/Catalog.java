@@ -119,7 +119,8 @@ public final class Catalog {
         if (found.size() > 1) {
             throw CommandFailure.error(
                     moments.text(moment)
-                            + " is ambiguous, because the backup holds more than one history. Choose"
+                            + " is ambiguous, because the backup holds several chains of backup files with"
+                            + " different histories. Choose"
                             + " a chain with --chain:",
                     Stream.concat(choices(coverages(found)).stream(), choice.doubts().stream())
                             .toList());
@@ -139,8 +140,8 @@ public final class Catalog {
         ChainChoice choice = ChainChoice.among(chains);
         if (choice.candidates(new Moment.Latest()).size() > 1) {
             files.progress().say(
-                    "warning: the backup may hold more than one history. To restore the latest state, you must"
-                            + " pass --chain. Reason: "
+                    "warning: the chains of files in this backup may hold different histories. To restore the"
+                            + " latest state, you must pass --chain to choose one. Reason: "
                             + String.join("; ", choice.doubts()));
         }
     }
@@ -150,7 +151,7 @@ public final class Catalog {
         return CommandFailure.error("the backup does not cover " + moments.text(moment)
                 + (moment instanceof Moment.AtTime time
                         && all.stream().anyMatch(one -> endsShortlyBefore(one, time))
-                                ? ". The backup of an idle cluster can be up to two minutes behind the clock. If"
+                                ? ". If the cluster is idle, the last two minutes may not be recorded yet. If"
                                         + " \"backup run\" is still running, retry with this time in two minutes."
                                         + " For the last recorded state, use --at latest:"
                                 : ". Use --at and --chain to choose from these ranges:"),

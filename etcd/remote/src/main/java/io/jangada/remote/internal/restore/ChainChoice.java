@@ -110,8 +110,9 @@ final class ChainChoice {
             if (older.last().isPresent() && Kinship.of(older, branch.get(i)) == Kinship.UNKNOWN) {
                 return Optional.of("assuming that chain " + branch.get(i).number()
                         + " continues chain " + older.number()
-                        + " in this backup. Backups written by Jangada 0.5.0 do not have the information to verify"
-                        + " this. If the newer chain was recorded from a restored test cluster, use --chain "
+                        + " (both are series of files in this backup). This cannot be"
+                        + " verified for backups written by Jangada 0.5.0. If the newer files are from a restored"
+                        + " test cluster, use --chain "
                         + older.number());
             }
         }

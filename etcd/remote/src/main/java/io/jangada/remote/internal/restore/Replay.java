@@ -109,13 +109,13 @@ final class Replay {
                 && time.millis() > Math.max(next.getEarliestMillis(),
                         span.start().getTimeMillis())) {
             throw CommandFailure.error(moments.text(moment)
-                    + " is ambiguous: the backup was not receiving changes from "
+                    + " is ambiguous: the backup process was not receiving changes from "
                     + moments.text(next.getEarliestMillis()) + " to "
                     + moments.text(next.getTimeMillis())
                     + ". The revisions in that interval have no exact times. Choose a different time or a revision"
                     + " number. For example, --at "
                     + revision
-                    + " is the last revision known to be from before the requested time");
+                    + " selects the last revision known to be older than the requested time");
         }
     }
 

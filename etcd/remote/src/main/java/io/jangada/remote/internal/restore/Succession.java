@@ -23,7 +23,7 @@ record Succession(Chain older, Chain newer) {
             return Optional.empty();
         }
         if (older.last().isEmpty() || newer.first().isEmpty() || newer.last().isEmpty()) {
-            return because("one of the two backup chains has no readable revision file");
+            return because("one of the two backup chains has no readable file of recorded changes");
         }
         Kinship kinship = Kinship.of(older, newer);
         if (kinship == Kinship.SAME_RUN) {
@@ -46,7 +46,8 @@ record Succession(Chain older, Chain newer) {
         }
         return kinship == Kinship.UNKNOWN && skipsRevisions()
                 ? because(
-                        "revisions are missing between the two backup chains, as after a restore with a revision bump")
+                        "revisions are missing between the two backup chains, so the cluster may have been"
+                                + " restored with a revision bump")
                 : Optional.empty();
     }
 

@@ -106,7 +106,7 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
             }
         }
         LongConsumer meter = files.progress()
-                .meter("reading the revision files of backup chain " + chain.number());
+                .meter("reading the changes recorded in backup chain " + chain.number());
         Segment.Link last = null;
         List<Long> numbers = List.copyOf(chain.numbers(Kind.SEGMENT));
         try (SegmentReader reader = chain.read(numbers)) {

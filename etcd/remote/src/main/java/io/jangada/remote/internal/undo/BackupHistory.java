@@ -153,7 +153,7 @@ final class BackupHistory {
         String chain = "backup chain " + coverage.chain().number();
         if (coverage.cluster() != cluster.clusterId()) {
             return Optional.of(chain + " is of cluster " + GoText.id(coverage.cluster())
-                    + " (it was recorded from that cluster), but this command is connected to cluster "
+                    + ", but this command is connected to a cluster with a different ID, "
                     + GoText.id(cluster.clusterId()));
         }
         return doubts.computeIfAbsent(coverage.chain(), this::prove)

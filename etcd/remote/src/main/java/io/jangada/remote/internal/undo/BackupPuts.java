@@ -78,7 +78,8 @@ final class BackupPuts {
                 .filter(header -> header.getRevision() <= seenRevision)
                 .mapToLong(BackupHeader::getNumber).max().orElse(0);
         LongConsumer meter = files.progress()
-                .meter("checking for later writes to the keys in backup chain " + chain.number());
+                .meter("searching the backup (chain " + chain.number()
+                        + ") for later writes to the selected keys");
         try (SegmentReader segments = chain
                 .read(chain.numbers(FileName.Kind.SEGMENT).tailSet(knownNumber, false))) {
             Segment.Link last = null;

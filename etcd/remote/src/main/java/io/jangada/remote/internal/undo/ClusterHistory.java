@@ -107,8 +107,8 @@ final class ClusterHistory {
                         + ". Older deletions can be listed only from a backup.");
             }
             if (!tellsProgress) {
-                notes.accept(side.product()
-                        + " at this endpoint cannot confirm that the list is complete, so some deletions may be missing.");
+                notes.accept("Some deletions may be missing from this list, because the server ("
+                        + side.product() + ") cannot confirm that it has sent all watch events.");
             }
             found.addAll(olderOfNamespace);
             return List.copyOf(found);

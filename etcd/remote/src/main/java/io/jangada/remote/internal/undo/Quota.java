@@ -48,7 +48,8 @@ final class Quota {
             throw CommandFailure.error("the next writes need about " + GoText.size(neededBytes)
                     + ", but the cluster uses "
                     + GoText.size(usedBytes) + " of its quota of " + GoText.size(quotaBytes)
-                    + ". Raise --quota-backend-bytes. Do not compact unless a backup has the deleted keys");
+                    + ". Raise --quota-backend-bytes. Compaction would erase the deleted keys from the history, so"
+                    + " do not compact unless a backup has them");
         }
     }
 

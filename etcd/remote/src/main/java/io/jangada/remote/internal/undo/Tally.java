@@ -103,7 +103,8 @@ final class Tally {
         }
         if (count(Fate.DELETED_AGAIN) > 0) {
             problems.add("skipped " + keys(count(Fate.DELETED_AGAIN))
-                    + " that a client wrote and deleted again. To restore those too, rerun the command with --ignore-history");
+                    + " that a client later recreated and then deleted. To restore those too, rerun the command"
+                    + " with --ignore-history");
         }
         if (count(Fate.CONFLICT) > 0) {
             problems.add("kept the later writes to " + keys(count(Fate.CONFLICT))
@@ -113,8 +114,8 @@ final class Tally {
         String heading = problems.isEmpty() ? "" : "not all keys were restored: ";
         if (count(Fate.RACED) > 0) {
             problems.add("restored " + keys(count(Fate.RACED))
-                    + " that a client had written and deleted while this command was running. Delete each such key"
-                    + " again if you do not want it");
+                    + " that a client had written and deleted while this command was running. If you do not want"
+                    + " those keys, delete them again");
         }
         if (!problems.isEmpty()) {
             throw CommandFailure.error(heading + String.join("; ", problems));

@@ -103,7 +103,7 @@ public final class Undo {
         if (namespace != null && namespace.isTerminating(cluster)) {
             out.accept("The namespace is still terminating. Restore it with: --at "
                     + cluster.call(Side::revision) + " --overwrite"
-                    + (backup == null ? "" : ", and the same --backup"));
+                    + (backup == null ? "" : " (keep the --backup flag)"));
         } else if (namespace != null) {
             list.includeNamespace();
         }
@@ -180,11 +180,11 @@ public final class Undo {
             throw CommandFailure.error(
                     "nothing was written: the Namespace may be terminating at revision " + origin
                             .revision()
-                            + ". This command cannot tell, because the Namespace object, written at revision "
+                            + ". This command cannot check, because it cannot decode the Namespace object written at revision "
                             + key.getModRevision()
-                            + ", is encrypted or in an unknown format",
-                    List.of("When Kubernetes deletes a namespace, it writes the Namespace object once before it"
-                            + " deletes the contents, and again later.",
+                            + ". That object is encrypted or in an unknown format",
+                    List.of("Kubernetes updates the Namespace object before it deletes the namespace's contents,"
+                            + " and again later.",
                             "Choose an --at from before the deletion of the namespace started, and add --assume-active."));
         }
         return origin;
@@ -222,8 +222,8 @@ public final class Undo {
         if (!hasChanges) {
             throw isDeletion
                     ? CommandFailure.error("nothing to undo: " + hint)
-                    : withChoices("nothing to undo: no selected key that existed at revision "
-                            + revision + " has been deleted or changed since then");
+                    : withChoices("nothing to undo: all selected keys that existed at revision "
+                            + revision + " are still there, unchanged");
         }
         out.accept("Plan for revision " + revision + ":");
         tally.printCounts();
@@ -233,9 +233,9 @@ public final class Undo {
         if (namespace == null
                 && tally.count(Fate.PUT_BACK_OLDER) + tally.count(Fate.CREATED_AND_DELETED) > 0) {
             out.accept(
-                    "Note: some keys were written after the point given by --at, and deleted later. To restore"
-                            + " their last values, run the command without --at, and choose a revision from the"
-                            + " list of deletions that it prints.");
+                    "Note: some keys were written after the time or revision in --at, and then deleted. To restore their last"
+                            + " values, first list the deletions by running this command without --at. Then choose"
+                            + " a revision from that list.");
         }
     }
 

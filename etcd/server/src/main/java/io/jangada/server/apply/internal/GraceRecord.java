@@ -35,7 +35,7 @@ public final class GraceRecord {
     private static long decode(ByteString stored) {
         if (stored.size() < Long.BYTES) {
             throw new CorruptStoreException(
-                    "the record of the temporary post-upgrade quota is truncated: it has "
+                    "corrupt database: a stored quota value is truncated to "
                             + stored.size()
                             + " bytes, expected at least " + Long.BYTES);
         }

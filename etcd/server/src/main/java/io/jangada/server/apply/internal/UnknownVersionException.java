@@ -13,7 +13,7 @@ public final class UnknownVersionException extends RuntimeException {
     /** The exception for {@code entry}. */
     public UnknownVersionException(EntryId entry) {
         super("cannot replay log entry " + entry
-                + ": its result differs between versions 1 and 2 of the"
-                + " replicated data format. An older release wrote the entry without recording which version the cluster used");
+                + ", because an older release wrote it without recording the cluster's data format version. Format"
+                + " versions 1 and 2 give different results for this entry");
     }
 }

@@ -127,7 +127,8 @@ final class EtcdMembership {
     private boolean isAccepted(String change, Member result) throws EntryRefusedException {
         return outcomes.isAccepted(result).orElseThrow(() -> new EntryRefusedException(
                 change + " of learner " + Long.toHexString(result.getID())
-                        + " after a member update. Some etcd releases accept such a change, and others reject it"));
+                        + " after a member update. The import cannot tell whether etcd"
+                        + " accepted this change, because etcd releases differ"));
     }
 
     private Optional<Member> update(Member named) {

@@ -103,7 +103,7 @@ public final class ImportedMembers {
     private UnknownMembersException shortLog(String conflict) {
         return new UnknownMembersException.ShortLog(
                 "etcd's log ends before the applied index " + recorded.applied().index()
-                        + ". According to that log, the members are " + conflict);
+                        + ", and its member list is inconsistent: the log has " + conflict);
     }
 
     private Member completed(Member replayed) throws UnknownMembersException {
@@ -126,7 +126,7 @@ public final class ImportedMembers {
         if (!meta.confState().equals(Optional.of(roles))) {
             throw new UnknownMembersException(
                     why + ". etcd's database lists the " + roles
-                            + ", but no stored Raft configuration confirms that list");
+                            + ", but no stored Raft configuration confirms that list, so the import cannot rely on it");
         }
         LOGGER.warn(
                 "imported the member list from etcd's database, because {}: check the peer URLs, which may be"

@@ -138,8 +138,8 @@ final class FileHome implements MemberHome {
         try {
             if (open != null && !open.awaitReleased(max.toMillis())) {
                 Loggers.SERVER.warn(
-                        "timed out closing the database, because reads are still running: this process cannot"
-                                + " reopen it until they finish");
+                        "timed out closing the database, because reads are still running. This process cannot"
+                                + " reopen the database until those reads finish");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

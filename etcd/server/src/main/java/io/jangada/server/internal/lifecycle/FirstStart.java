@@ -84,7 +84,7 @@ record FirstStart(ServerConfig config, TcpInquiry inquiry, Joining.Patience pati
     private void requireNewCluster() throws StartException {
         if (config.initialClusterState() != InitialClusterState.NEW) {
             throw new StartException("--initial-cluster-state is existing, but --discovery-token"
-                    + " is for new clusters: name the members in --initial-cluster");
+                    + " is for new clusters: to join an existing cluster, list its members in --initial-cluster instead");
         }
     }
 

@@ -100,7 +100,7 @@ final class Joining {
             for (HostPort from : outvoted) {
                 found.remove(from);
                 failures.append(' ').append(from)
-                        .append(" lists a member with this member's peer URLs, but the others disagree about its member ID;");
+                        .append(" reports an ID for this member, but the others disagree with that ID;");
             }
             if (!found.isEmpty()) {
                 return ofMostMembers(found);
@@ -141,9 +141,9 @@ final class Joining {
             if (answer.roster().clusterId() != first.clusterId()) {
                 throw new StartException("the member at " + answer.from()
                         + " belongs to cluster " + Long.toHexString(answer.roster().clusterId())
-                        + ", not to the new one of --initial-cluster and --initial-cluster-token:"
-                        + " those flags describe a different cluster. To join the running cluster, or to rejoin it"
-                        + " after losing data, start with"
+                        + ", not to the new one of --initial-cluster and --initial-cluster-token. Those flags"
+                        + " would create a separate cluster. To join the running cluster instead (also after this"
+                        + " member lost its data), start with"
                         + " --initial-cluster-state existing");
             }
             if (!answer.origin().isUndecided()) {
@@ -167,7 +167,8 @@ final class Joining {
             found.forEach((at, one) -> sides.add("the cluster at " + at + " has the ID "
                     + Long.toHexString(one.clusterId()) + " and was " + one.origin()));
             throw new StartException("cannot join, since the other members belong to different"
-                    + " clusters or restores: stop those that have the wrong data (" + sides + ")");
+                    + " clusters or restores: their data does not have the same origin. Stop the members that have"
+                    + " the wrong data (" + sides + ")");
         }
         return best.with(most.stream().map(DataDirectory.Identity::origin).reduce(best.origin(),
                 (sum, next) -> sum.union(next).orElse(sum)));

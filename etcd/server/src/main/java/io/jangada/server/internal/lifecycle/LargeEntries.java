@@ -18,8 +18,8 @@ final class LargeEntries {
         private static final long serialVersionUID = 1L;
 
         private TooLargeException(long bytesMax) {
-            super("applying a log entry needs more memory than the " + bytesMax
-                    + " bytes that this member's heap allows per entry");
+            super("applying a log entry needs more memory than this member's heap allows: the limit per entry is "
+                    + bytesMax + " bytes");
         }
     }
 
@@ -49,7 +49,8 @@ final class LargeEntries {
         }
         hasWarned = true;
         Loggers.SERVER
-                .warn("applying a log entry that may need more memory than this member's heap allows. If the"
+                .warn("this member is applying a large log entry, which may need more memory than this member's"
+                        + " heap allows. If the"
                         + " member runs out of memory, increase its heap. Alternatively, if the cluster accepts"
                         + " writes without this member, move its data directory away and restart the member limit-bytes={}",
                         bytesMax);

@@ -49,7 +49,7 @@ public record RebuildReason(long memberId, String what, @Nullable Throwable caus
     /** The disk of {@code memberId} was full. It has room again, but the database does not recover. */
     static RebuildReason stuck(long memberId) {
         return new RebuildReason(memberId,
-                " has free disk space again, but its database did not resume writing. The member recovers from its"
+                " has free disk space again, but its database still refuses writes. The member recovers from its"
                         + " log when it restarts",
                 null);
     }

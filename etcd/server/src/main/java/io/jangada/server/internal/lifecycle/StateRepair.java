@@ -111,8 +111,8 @@ final class StateRepair {
             throw new StartException(
                     "the state is damaged, and this member began alone (as a single-member cluster), so it knows"
                             + " no peer to recover its database from: keep this data directory, and restore a"
-                            + " backup into a new one. If other"
-                            + " members have joined since and accept writes, remove this member and add it again instead ("
+                            + " backup into a new one. If the cluster now has other members that accept writes,"
+                            + " remove this member and add it again instead ("
                             + damaged.getMessage() + ")",
                     damaged);
         }
@@ -224,10 +224,10 @@ final class StateRepair {
             ending.leave(
                     new StartException(
                             ("member %x may have another history than the leader %x: their logs may"
-                                    + " have diverged. If so, either this member or a majority of the members was started"
-                                    + " on the wrong data"
-                                    + " directories. Check each member's volume. Keep this data directory in place"
-                                    + " unless the other members have your data and accept writes. If they do,"
+                                    + " have diverged. That would mean that this member, or a majority of the"
+                                    + " members, was started with the wrong data directories. Check each member's"
+                                    + " volume, and keep this data directory in place for now. Only if the other"
+                                    + " members have your data and accept writes,"
                                     + " move this data directory away and restart this member")
                                     .formatted(identity.memberId(), left.leader().id())));
             return;
@@ -266,7 +266,7 @@ final class StateRepair {
     void refused() {
         ending.leave(new StartException("member " + Long.toHexString(identity.memberId())
                 + " found data inconsistency with peers, and does not serve clients. To rebuild its data from the"
-                + " other members, start this member with --corrupt-member-rebuild and without the initial corruption check."
+                + " other members, turn off the initial corruption check, and start this member with --corrupt-member-rebuild."
                 + " Alternatively, if the other members accept writes, move its data directory away and restart the member"));
     }
 }
