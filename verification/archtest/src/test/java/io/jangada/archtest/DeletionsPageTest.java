@@ -74,7 +74,7 @@ class DeletionsPageTest {
                 }
             }
         }
-        List<String[]> rows = rows("| message of |");
+        List<String[]> rows = rows("| class that prints the message |");
         NamedTests tests = NamedTests.read();
 
         assertThat(names(rows)).containsAll(advising);
