@@ -322,7 +322,8 @@ class OperatingPageIT {
         addsTheFourthMember();
         machine(2).start(withoutFlag);
 
-        assertThat(machine(2).awaitExit()).as("an old member that returns").isZero();
+        assertThat(machine(2).awaitExit())
+                .as(() -> "an old member that returns:\n" + machine(2).logged()).isZero();
         write(survivor, "after the force");
         assertEachHasAllWrites(1, 4);
     }
