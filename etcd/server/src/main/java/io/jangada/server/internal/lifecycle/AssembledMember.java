@@ -105,11 +105,13 @@ public final class AssembledMember {
         };
     }
 
-    /* The group runs before the start ends, and may find that the member must be rebuilt, or must not serve. The caller learns that from
-     * stopped(), as if it were found a moment later. */
+    /* The group runs before the start ends, and may find that the member was removed, must be rebuilt, or must not serve. The caller
+     * learns that from stopped(), as if it were found a moment later. */
     private void giveUp(StartException why) throws StartException {
         release(CLOSE_MAX).getNow(null); // Rethrows a failure of the release.
-        if (!ending.isForARebuild() && !ending.isARefusal()) {
+        if (ending.isClean()) {
+            ending.closed();
+        } else if (!ending.isForARebuild() && !ending.isARefusal()) {
             throw why;
         }
     }

@@ -60,6 +60,11 @@ final class Ending {
         return stopped.copy();
     }
 
+    /** Whether the member was removed, or was asked to stop. */
+    boolean isClean() {
+        return state.get() == State.STOPPED;
+    }
+
     /** Whether the member stopped so that the next start rebuilds it. */
     boolean isForARebuild() {
         return state.get() == State.TO_REBUILD;
@@ -138,7 +143,7 @@ final class Ending {
 
     /** Everything is released. */
     void closed() {
-        if (state.get() == State.STOPPED) {
+        if (isClean()) {
             stopped.complete(null);
         }
     }
