@@ -4,6 +4,7 @@ package io.jangada.server.auth;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import com.google.protobuf.ByteString;
+import io.jangada.server.internal.shared.text.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -236,9 +237,7 @@ public final class Passwords implements AutoCloseable {
                 try {
                     task.run();
                 } catch (Throwable unexpected) {
-                    LOGGER.warn(
-                            "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
-                            unexpected);
+                    LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
                     failed.run();
                 }
             });

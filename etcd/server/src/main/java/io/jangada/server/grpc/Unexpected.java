@@ -3,6 +3,7 @@ package io.jangada.server.grpc;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.jangada.server.internal.shared.text.Loggers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,9 +22,7 @@ final class Unexpected {
             try {
                 work.run();
             } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-                LOGGER.warn(
-                        "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
-                        unexpected);
+                LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
                 answerInternal(out);
             }
         };

@@ -10,6 +10,7 @@ import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.shared.call.EventQueue;
 import io.jangada.server.internal.shared.call.Permit;
 import io.jangada.server.internal.shared.call.Timing;
+import io.jangada.server.internal.shared.text.Loggers;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,9 +79,7 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     }
 
     private void failed(Throwable unexpected) {
-        LOGGER.warn(
-                "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
-                unexpected);
+        LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
         end(Status.UNKNOWN.withCause(unexpected));
     }
 

@@ -40,9 +40,7 @@ record RequestLoop(EventLoop loop) implements EventLoop {
             try {
                 task.run();
             } catch (RuntimeException unexpected) {
-                LOGGER.warn(
-                        "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
-                        unexpected);
+                LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
             }
         };
     }

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import io.grpc.Status;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.internal.scheduler.Turn;
+import io.jangada.server.internal.shared.text.Loggers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.EventExecutor;
@@ -76,9 +77,7 @@ final class JsonParts {
             }
         }, 1, TimeUnit.NANOSECONDS).addListener(done -> {
             if (!done.isSuccess() && !done.isCancelled()) {
-                LOGGER.warn(
-                        "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
-                        done.cause());
+                LOGGER.warn(Loggers.REQUEST_FAILED, done.cause());
                 call.reset();
             }
         });

@@ -18,6 +18,7 @@ import io.jangada.server.internal.shared.call.Handler;
 import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.internal.shared.methods.ApiMethod;
 import io.jangada.server.internal.shared.methods.MethodTable;
+import io.jangada.server.internal.shared.text.Loggers;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -143,9 +144,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
         } catch (StatusException refused) {
             fail(refused.getStatus());
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-            LOGGER.warn(
-                    "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
-                    unexpected);
+            LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
             fail(Status.UNKNOWN
                     .withDescription("request failed unexpectedly: see the member's log"));
         } finally {
@@ -213,9 +212,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
         try (lifetime) {
             lastEvent.run();
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-            LOGGER.warn(
-                    "request failed unexpectedly hint=\"unless the cause is corrupt data or an OOM, report this as a bug\"",
-                    unexpected);
+            LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
         }
     }
 

@@ -11,6 +11,9 @@ import org.slf4j.LoggerFactory;
 public final class Loggers {
     /** The logger for a member's start, its stop and its data directory. */
     public static final Logger SERVER = named("EtcdServer");
+    /** The line that each layer logs for an unexpected exception in a request. Alerts match it. */
+    public static final String REQUEST_FAILED = "request failed unexpectedly hint=\"unless the cause is corrupt"
+            + " data or an OOM, report this as a bug\"";
 
     private Loggers() {}
 
