@@ -25,7 +25,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             + QuorumFacts.IF_LOST;
     private static final String IF_LOST = "If a majority is permanently lost, keep all remaining data directories."
             + " Stop the surviving members, and run jangada snapshot save --data-dir DIR FILE on each. Restore the"
-            + " file with the newest log. However, if a majority was ever started on empty or outdated data"
+            + " file with the newest log. However, if a majority was started on empty or outdated data"
             + " directories, do not use a log that those members wrote. See docs/server/disasters.md: \"After the"
             + " loss of a majority\".";
     static final Duration ELECTIONS_TIME = Duration.ofMinutes(15);
@@ -64,8 +64,8 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             case NONE -> Optional.empty();
             case UNELECTABLE -> Optional.of(Finding.problem(Check.QUORUM,
                     name + " has no leader, and nobody can be elected any more: too many voters have lost data",
-                    "Look for a member that started without its data volume. If that member has since caught up"
-                            + " from its peers, leave it on its current data directory. Otherwise, restart it with"
+                    "Look for a member that started without its data volume. If its peers have since repaired that"
+                            + " member, leave it on its current data directory. Otherwise, restart it with"
                             + " the volume mounted. Keep both directories. "
                             + IF_LOST));
             case TWO_GROUPS -> Optional.of(Finding.problem(Check.QUORUM,
