@@ -73,7 +73,7 @@ class MemberListsTest {
 
         assertThat(hosts.node(candidate, 2).status().last().index()).isOne();
         assertThat(hosts.node(2, 2).details().problems().getFirst().explanation())
-                .contains("[1, 2, 3]", "[1, 2, 4]", "generation 1");
+                .contains("[1, 2, 3]", "[1, 2, 4]", "generation argument 1");
 
         hosts.destroy(2, 1, 2);
         for (long id : List.of(1L, 2L)) {

@@ -267,8 +267,8 @@ final class EtcdLogReader {
         if (entryBytes > entryBytesMax) {
             throw new SnapshotRefusedException("etcd's write-ahead log has more than "
                     + entryBytesMax
-                    + " bytes of entries that its database lacks, a quarter of the heap. The import must hold"
-                    + " these unapplied entries in memory, and they do not fit. Start this"
+                    + " bytes of entries that its database lacks, a quarter of the heap. The import holds these"
+                    + " entries in memory, and may use at most that quarter. Start this"
                     + " member with a larger heap");
         }
         entries.add(entry);

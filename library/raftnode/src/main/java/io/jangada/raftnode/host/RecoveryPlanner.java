@@ -83,7 +83,7 @@ public final class RecoveryPlanner {
                     + (abandoned().isEmpty()
                             ? ""
                             : ". This recovery also replaces other recoveries of the group, so all writes made"
-                                    + " after them will be lost. Their sequence numbers (generations) are "
+                                    + " after them will be lost. The replaced recoveries have the generation numbers "
                                     + abandoned());
         }
     }

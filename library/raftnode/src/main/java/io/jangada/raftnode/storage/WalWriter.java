@@ -49,8 +49,8 @@ public final class WalWriter {
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int CHUNK = 256;
     private static final String UNREADABLE = "log entries of the group cannot be read, so the host keeps all later"
-            + " WAL files, even beyond the size limit. Check the disk. If the error persists: (1) Stop the group"
-            + " on this host. (2) Check whether the other members still commit writes. (3) If they do, discard the group"
+            + " WAL files, even beyond the size limit. Check the disk. If the error persists, check whether the"
+            + " other members commit writes while the group is stopped on this host. If they do, discard the group"
             + " here, and start it with"
             + " GroupStart.JOIN and an empty state. If they do not, keep the files, which may be the last copy";
 

@@ -36,9 +36,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
             for (Coverage coverage : latest) {
                 BackupHeader end = coverage.spans().getLast().end();
                 System.out.println("the backup is intact, and "
-                        + (latest.size() > 1
-                                ? "the history listed as chain " + end.getChain() + " "
-                                : "")
+                        + (latest.size() > 1 ? "chain " + end.getChain() + " " : "")
                         + "ends at revision " + end.getRevision()
                         + ", " + backup.moments().text(end.getTimeMillis()));
             }

@@ -48,8 +48,8 @@ final class UntilSignal {
         long chain = backup.status().lastSegment().getChain();
         return backup.status().restorable().getChain() == chain
                 ? Optional.empty()
-                : Optional.of(
-                        "stopped, but the latest revisions may not be restorable. They need a new full"
-                                + " snapshot, which may not have been stored");
+                : Optional.of("stopped before a snapshot of backup chain " + chain
+                        + " was confirmed as stored, so the"
+                        + " latest revisions may not be restorable");
     }
 }

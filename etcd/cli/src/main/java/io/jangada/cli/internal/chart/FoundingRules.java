@@ -154,8 +154,8 @@ final class FoundingRules {
                 Optional.of("runs an earlier version, and may hold data");
             case PodReport.Member(var view) when view.hasEntries() -> Optional.of("holds data");
             case PodReport.Member(var view) -> unlessProposed(view.cluster(),
-                    "belongs to a cluster that was bootstrapped with a different set of volumes; waiting for that"
-                            + " cluster to elect a leader");
+                    "belongs to a cluster that was bootstrapped with a different set of volumes; that pod has not"
+                            + " seen a leader yet");
             case PodReport.Empty empty ->
                 unlessProposed(empty.proposal(), "has not agreed to bootstrap this cluster yet");
         };

@@ -89,8 +89,8 @@ final class GroupOutputs {
         }
         return switch (survives.getAsInt()) {
             case 0 -> "the group cannot survive another failure";
-            case 1 -> "the group can survive 1 more failure";
-            default -> "the group can survive " + survives.getAsInt() + " more failures";
+            case 1 -> "the group survives 1 more failure";
+            default -> "the group survives " + survives.getAsInt() + " more failures";
         };
     }
 

@@ -30,8 +30,8 @@ final class RecoveryOutputs {
                         + plan.id());
         if (!plan.abandonedGenerations().isEmpty()) {
             output.warn(
-                    "this group has been recovered before. This plan discards all writes accepted by the groups"
-                            + " that these earlier recoveries created (listed by generation number): "
+                    "this group has been recovered before. This plan replaces the following recoveries, and"
+                            + " discards all writes made after them (listed by generation number): "
                             + plan.abandonedGenerations());
         }
         plan.missing().stream().filter(survey.hosts()::containsKey)

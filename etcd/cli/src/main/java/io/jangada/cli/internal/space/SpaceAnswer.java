@@ -28,7 +28,7 @@ record SpaceAnswer(ByteString prefix, SpaceReport report) implements Answer {
             return;
         }
         lines.line("The keys" + scope + " take " + GoText.size(report.getTotal().getBytes())
-                + ". Compacting their history would free "
+                + ". A compaction at that revision would free "
                 + GoText.size(report.getCompactableBytes()) + " of that.");
         table(lines, "BY PREFIX", report.getPartsList());
         if (report.getRest().getKeyCount() > 0) {

@@ -156,7 +156,7 @@ final class Retention {
             job.say("cannot free space in DEST, because no backup file has expired. If DEST is full, add space. To"
                     + " keep less history instead, wait three minutes, and restart this command with a shorter"
                     + " --keep. Choose it so that --keep plus --snapshot-interval is less than the history that"
-                    + " \"backup list\" shows. --keep does not apply to backups that may be from a different"
+                    + " \"backup list\" shows. --keep does not apply to backup chains that may be from a different"
                     + " cluster. Copy those elsewhere, and then remove them");
         }
         if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {

@@ -88,7 +88,7 @@ public final class Quarantine implements RebuildSteps {
         };
         if (!isReliable) {
             throw new IOException("the database in " + directory.resolveSibling("")
-                    + " is not reliable: the member had marked this database to be replaced with data from its peers. Use a"
+                    + " is not reliable: the member had marked this database to be rebuilt. Use a"
                     + " different member's data, or a backup");
         }
     }
