@@ -239,7 +239,7 @@ public record ClusterChecks(Survey survey) {
                     QuorumFacts.WAY_OUT);
         }
         return Finding.problem("quorum",
-                fact + "; no majority of the voters has agreed on a leader",
+                fact + "; no majority has elected a leader",
                 QuorumFacts.WAY_OUT);
     }
 

@@ -162,8 +162,9 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
                 .flatMap(List::stream).toList();
         if (!all.contains(self)) {
             throw new IOException(
-                    ("member %x is not part of the latest membership in its own log: %s. Use the data directory of"
-                            + " a current member")
+                    ("member %x is not part of the latest membership in its own log: %s. Force the new cluster on"
+                            + " a current member instead. If none survives, save a snapshot of this member's data,"
+                            + " and restore that snapshot")
                             .formatted(self, members));
         }
         List<ConfChange> changes = new ArrayList<>();

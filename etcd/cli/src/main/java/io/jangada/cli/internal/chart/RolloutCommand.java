@@ -30,7 +30,7 @@ public final class RolloutCommand implements Callable<Integer> {
     @Option(names = "--service-account", required = true, paramLabel = "DIRECTORY", description = "Directory with the pod's service account files.")
     private Path account = Path.of("");
 
-    @Option(names = "--shrink", description = "Only remove members until the cluster has --members of them. This step runs before their pods are deleted.")
+    @Option(names = "--shrink", description = "Only remove the members of the pods that exceed --members. This step runs before their pods are deleted.")
     private boolean shrinks;
 
     /** Flags that picocli will set. */

@@ -274,7 +274,7 @@ public final class Follow {
         }
         move.progress()
                 .sometimes(() -> "the target is at revision " + revision + ", "
-                        + (move.source().revision() - revision) + " revision(s) behind the source"
+                        + (move.source().revision() - revision) + " behind"
                         + (move.source().alarms().stream().noneMatch(Fences::isFence)
                                 ? ""
                                 : "; \"migrate switch\" has blocked writes on the source"));

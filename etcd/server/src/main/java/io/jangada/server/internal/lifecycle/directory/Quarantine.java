@@ -130,7 +130,8 @@ public final class Quarantine implements RebuildSteps {
                     ? Wal.setAside(new FileDisk(), walDirectory)
                     : 0;
             LOGGER.warn(
-                    "moved this member's database and log aside. The member will rebuild its data from the other"
+                    "this member's state and log are set aside (its database and WAL were renamed). The member"
+                            + " will rebuild its data from the other"
                             + " members automatically"
                             + " directory={} segments={}",
                     directory, segments);
@@ -142,11 +143,10 @@ public final class Quarantine implements RebuildSteps {
     public void setStateAside(Map<Long, List<String>> urls) throws IOException {
         setAside("db");
         LOGGER.warn(
-                "the state is set aside: this member's database is corrupt, and was renamed"
+                "the state is set aside and will be rebuilt from snapshots and log, here or on other members"
                         + " directory={} hint=\"{}\"",
                 directory,
-                "check the disk. The member rebuilds the database automatically, from its own snapshots"
-                        + " and log or from the other members");
+                "this member's database is corrupt, and was renamed. The member rebuilds it automatically. Check the disk");
         record(step == Step.UNPROVEN ? step : Step.REBUILDS, urls);
     }
 

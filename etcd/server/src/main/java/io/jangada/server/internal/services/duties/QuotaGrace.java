@@ -124,7 +124,7 @@ public final class QuotaGrace {
                     @Override
                     public void done(MessageLite response, long revision) {
                         LOGGER.info(
-                                "after this upgrade, the database quota counts uncompressed bytes. The database"
+                                "the quota counts uncompressed bytes from now on. The database"
                                         + " may temporarily exceed the quota, so that writes can continue. The"
                                         + " temporary limit is grace-bytes={}",
                                 next.getAsLong());
