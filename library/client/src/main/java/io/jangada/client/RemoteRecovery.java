@@ -36,8 +36,8 @@ record RemoteRecovery(RaftClient client, long group, GroupSurvey survey, Duratio
                                         + " data: check that all surviving members are running and reachable"));
         if (best.stopped()) { // After a recovery, a plan of an old member would give that recovery up.
             throw refusal("has stopped on member " + Long.toHexString(best.memberId())
-                    + ", so no recovery was planned. That member has the newest log of those that responded: check"
-                    + " the problem that it reports. Then start the group on all surviving members, or specify the"
+                    + ", which has the newest known log. No recovery was planned. Check the problem that this"
+                    + " member reports. Then start the group on all surviving members, or specify the"
                     + " member to recover from");
         }
         return plan(best.memberId());

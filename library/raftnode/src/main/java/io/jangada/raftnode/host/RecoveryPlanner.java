@@ -300,8 +300,8 @@ public final class RecoveryPlanner {
                     Collections.unmodifiableSet(missing),
                     Generations.recoveredStart(before + 1 + rank), survey.known()));
         } catch (IllegalArgumentException noGenerationLeft) {
-            refuse("the group has been recovered or re-created too many times. A counter, the generation,"
-                    + " increases each time and has reached its limit: the next "
+            refuse("the group has been recovered or re-created too many times. Each time increases its generation"
+                    + " number, and the next "
                     + noGenerationLeft.getMessage());
         }
     }

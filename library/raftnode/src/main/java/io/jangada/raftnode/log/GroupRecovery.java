@@ -348,8 +348,9 @@ public final class GroupRecovery {
      */
     private void beginAnew(AppliedState held, String flaw) throws IOException {
         if (host == null || isOnlyVoter(host, held)) {
-            throw new IOException(flaw + ". The group has no other member that could repair "
-                    + "this one. Keep this member's files, and use the first remedy that applies. (1) If you still"
+            throw new IOException(flaw
+                    + ". This member knows of no other member that could repair it. Keep this"
+                    + " member's files, and use the first remedy that applies. (1) If you still"
                     + " have the missing files, put back the state machine's files or the WAL. (2) If those files"
                     + " are lost and another member leads, remove this member and add it again."
                     + " (3) If no member can become leader, recover the group on a member that has the data."

@@ -152,7 +152,7 @@ public final class Catalog {
                 + (moment instanceof Moment.AtTime time
                         && all.stream().anyMatch(one -> endsShortlyBefore(one, time))
                                 ? ". If the cluster is idle, the last two minutes may not be recorded yet. If"
-                                        + " \"backup run\" is still running, retry with this time in two minutes."
+                                        + " \"backup run\" is still running, wait two minutes and retry."
                                         + " For the last recorded state, use --at latest:"
                                 : ". Use --at and --chain to choose from these ranges:"),
                 choices(all));

@@ -225,7 +225,7 @@ class ChainChoiceTest {
     @Test
     void timeJustAfterTheEndGetsAdviceThatWorks() throws IOException {
         Moment soon = new Moment.AtTime(production.header.getTimeMillis() + 1, false);
-        backup.assertRefuses(soon, "retry with this time", "--at latest");
+        backup.assertRefuses(soon, "wait two minutes and retry", "--at latest");
         assertThat(backup.restore(LATEST)).isEqualTo(production.end());
 
         production.append(1, 0);

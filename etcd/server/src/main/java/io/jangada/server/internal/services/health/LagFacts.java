@@ -31,7 +31,7 @@ public record LagFacts(long unapplied, Duration stalled, boolean isBacklogFull,
             found.add(Finding.problem(Check.LAG, "the state machine of " + name
                     + " is lagging. As a result, the log is at its limit on the disk (--max-wal-bytes), and the"
                     + " member refuses writes",
-                    "Check the member's disk and CPU. It accepts writes again once it has applied enough entries."));
+                    "Check the member's disk and CPU. The member accepts writes again once it has applied enough entries."));
         } else if (stalled.compareTo(STALL_MAX) >= 0) {
             found.add(Finding.warning(Check.LAG,
                     name + " has applied nothing for " + Spans.text(stalled)
