@@ -49,7 +49,7 @@ class BackToEtcdCommandTest {
         assertThat(done.output()).contains("etcd will not have the writes made since the import");
         assertThat(data.resolve("member/snap/db")).hasBinaryContent(database);
         assertThat(wal.resolve(LOG)).hasBinaryContent(log);
-        assertThat(Program.here(back).output()).contains("already holds etcd's data");
+        assertThat(Program.here(back).output()).contains("already has the data of etcd");
         String saved = folder.resolve("saved").toString();
         String advice = done.output().split("To save it: jangada ", 2)[1].strip();
         assertThat(Program.here(advice.replace("FILE", saved).split(" ")).exitCode()).isZero();

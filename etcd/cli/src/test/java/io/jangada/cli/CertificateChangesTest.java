@@ -90,7 +90,7 @@ class CertificateChangesTest {
                         .directory(folder.resolve(machine).toFile()).start();
                 assertThat(shell.waitFor()).as(step).isZero();
                 assertThat(run("doctor")).as(step).contains("2 of 2 members respond")
-                        .doesNotContain(OUTWARD, INWARD, "cannot be loaded");
+                        .doesNotContain(OUTWARD, INWARD, "no good");
             }
         }
 

@@ -153,7 +153,7 @@ class DoctorAccessTest {
             Files.write(files.certificateFile(), Files.readAllBytes(renewed.certificateFile()));
             Files.write(files.keyFile(), Files.readAllBytes(renewed.keyFile()));
             assertThat(await(doctor, "the certificate CN=renewed,O=test that m1 presents"))
-                    .doesNotContain("cannot be loaded");
+                    .doesNotContain("no good");
         } finally {
             server.close();
         }

@@ -79,7 +79,7 @@ class GroupsOutageTest {
         assertThat(run(0, "list -w json")).contains("\"leader\":null", "voter-missing",
                 "no-majority", "\"survives\":0");
         assertThat(run(0, "show 5")).contains(address(2),
-                "no majority, because these voters are unavailable: [2]");
+                "no majority without the voters [2]");
         String outdated = plan();
 
         start(2, GroupStart.NEW);
@@ -129,7 +129,7 @@ class GroupsOutageTest {
         host(2).stop(5).join();
         confirmed.complete(plan());
 
-        assertThat(run(1, "recover 5 --confirm " + confirmed.join())).contains("was recovered, but",
+        assertThat(run(1, "recover 5 --confirm " + confirmed.join())).contains("is recovered, but",
                 "the store is locked");
         assertThat(overlapping.join()).hasMessageContaining("still busy");
         awaitService(confirmed.join());

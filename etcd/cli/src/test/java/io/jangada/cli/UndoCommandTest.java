@@ -195,8 +195,8 @@ class UndoCommandTest {
         scene.compact();
         scene.deleteAll();
         long revision = scene.put("/b", "");
-        String choice = "revision 6 deleted 4 keys: \"/a/0\", \"/a/1\", \"/a/2\", ...\n  undo this and all later"
-                + " deletions with: --at 5\n";
+        String choice = "revision 6 deleted 4 keys: \"/a/0\", \"/a/1\", \"/a/2\", ...\n  undo it and all later"
+                + " ones with: --at 5\n";
 
         assertThat(scene.undo(0)).contains(choice);
         assertThat(scene.undo(1, "--at=10m", "--yes")).contains("has no timestamps", choice);

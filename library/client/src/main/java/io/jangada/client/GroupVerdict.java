@@ -154,7 +154,7 @@ final class GroupVerdict {
                 .filter(one -> one.memberId() == voter).findFirst();
         Optional<String> silence = follower.map(FollowerDetails::sinceContact)
                 .filter(since -> since.compareTo(SILENCE_MAX) > 0)
-                .map(since -> "has not responded to the leader for " + since.toSeconds() + " s");
+                .map(since -> "has not answered the leader for " + since.toSeconds() + " s");
         GroupDetails view = views.get(voter);
         if (view != null) {
             return disability(view).or(() -> silence);
@@ -165,7 +165,7 @@ final class GroupVerdict {
         // A new leader counts the silence from its election, so only a match shows that it has heard the voter.
         return isUnknown(voter) || follower.filter(one -> one.match() > 0).isPresent()
                 ? silence
-                : Optional.of("does not respond");
+                : Optional.of("does not answer");
     }
 
     private Optional<String> disability(GroupDetails voter) {
@@ -175,14 +175,13 @@ final class GroupVerdict {
             return Optional.of("reports the problem " + kind.get());
         }
         if (!isSameGeneration(voter, latest)) {
-            return Optional.of(
-                    "has data from a different history of the group, because the group was recreated, restored or recovered");
+            return Optional.of("has another generation");
         }
         if (!voter.status().votes()) {
             return Optional.of("does not vote until its peers confirm that it has lost no data");
         }
         return witness != null && voter.status().leader() == 0
-                ? Optional.of("has no contact with the leader")
+                ? Optional.of("does not hear the leader")
                 : Optional.empty();
     }
 
@@ -193,8 +192,7 @@ final class GroupVerdict {
         voters().forEach(voter -> missing(voter).ifPresent(problems::add));
         if (spareCount().orElse(0) < 0) {
             problems.add(new MemberDetails.Problem(GroupProblem.NO_MAJORITY,
-                    "the group has no majority, because these voters are unavailable: " + voters()
-                            .stream()
+                    "the group has no majority without the voters " + voters().stream()
                             .filter(voter -> absence(voter).isPresent()).map(Long::toHexString)
                             .toList()));
         }
@@ -232,8 +230,7 @@ final class GroupVerdict {
                 members.entrySet().stream()
                         .map(one -> "members " + one.getValue() + " have " + one.getKey())
                         .collect(Collectors.joining(", ", "",
-                                "; each generation is a separate history of the group, and may have writes that"
-                                        + " the others do not have"))));
+                                "; each generation may have writes that the others lack"))));
     }
 
     /** A member without a state has no generation yet: it joins, or has begun again on an empty disk. It will take the leader's. */

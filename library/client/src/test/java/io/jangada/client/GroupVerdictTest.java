@@ -77,9 +77,9 @@ class GroupVerdictTest {
         answer(1, 2, 4, 5);
 
         members = new ConfState(strong, List.of(5L, 6L), weak, List.of(3L), true);
-        assertOnlyMissing("voter 3 does not respond");
+        assertOnlyMissing("voter 3 does not answer");
         members = new ConfState(weak, List.of(5L, 6L), strong, List.of(), true);
-        assertOnlyMissing("voter 3 does not respond");
+        assertOnlyMissing("voter 3 does not answer");
     }
 
     @Test
@@ -95,9 +95,9 @@ class GroupVerdictTest {
     void voterThatRunsButCannotHelpIsMissing() {
         answer(1, 2, 3);
         leaderHeardThird(9, 40);
-        assertOnlyMissing("voter 3 has not responded to the leader for 40 s");
+        assertOnlyMissing("voter 3 has not answered the leader for 40 s");
         view(3).leader = 0;
-        assertOnlyMissing("voter 3 has no contact with the leader");
+        assertOnlyMissing("voter 3 does not hear the leader");
         view(3).votes = false;
         assertOnlyMissing("voter 3 does not vote until its peers confirm that it has lost no data");
         for (String kind : List.of(GroupProblem.LOST_DATA, GroupProblem.DISK_HANGS,
@@ -114,9 +114,9 @@ class GroupVerdictTest {
         leaderHeardThird(9, 1);
         assertThat(verdict().spareCount()).hasValue(1);
         leaderHeardThird(9, 4);
-        assertOnlyMissing("voter 3 has not responded to the leader for 4 s");
+        assertOnlyMissing("voter 3 has not answered the leader for 4 s");
         leaderHeardThird(0, 1);
-        assertOnlyMissing("voter 3 does not respond");
+        assertOnlyMissing("voter 3 does not answer");
     }
 
     @Test
@@ -176,9 +176,7 @@ class GroupVerdictTest {
             assertThat(verdict().leader()).isPresent();
             assertThat(verdict().problems()).map(GroupProblem::kind)
                     .contains(GroupProblem.GENERATIONS_DIFFER);
-            assertOnlyMissing(
-                    "voter 3 has data from a different history of the group, because the group was recreated,"
-                            + " restored or recovered");
+            assertOnlyMissing("voter 3 has another generation");
         }
     }
 

@@ -31,10 +31,10 @@ public final class BackToEtcdCommand implements Callable<Integer> {
         Optional<Path> kept = EtcdRollback.run(config);
         if (kept.isEmpty()) {
             System.out.println(
-                    dataDir + " already holds etcd's data; there is nothing to roll back");
+                    dataDir + " already has the data of etcd");
             return 0;
         }
-        System.out.println(dataDir + " holds etcd's data again, as it was before the import");
+        System.out.println(dataDir + " has the data of etcd again, as it was before the import");
         System.out.println(
                 "etcd will not have the writes made since the import, including changes to leases,"
                         + " users and members. Run this command on every member before you start etcd.");

@@ -54,7 +54,7 @@ final class StatusTable {
         if (status == null) {
             return String.format(Locale.ROOT, "%s %-10s%n", start,
                     row.needsUser()
-                            ? "needs user login: auth is enabled"
+                            ? "needs user"
                             : member.state().isAlive() ? "no answer" : "down");
         }
         boolean leads = status.getLeader() == status.getHeader().getMemberId();

@@ -93,7 +93,7 @@ final class ConfirmedRecoveries {
             }
         } catch (IOException | RuntimeException | LinkageError | AssertionError thrown) {
             return failed(Failure.RESULT_LOST,
-                    "group " + group + " was recovered, but failed to start: " + thrown
+                    "group " + group + " is recovered, but failed to start: " + thrown
                             + ". Fix the cause, and confirm the same plan again");
         }
         return host.node(group).map(ConfirmedRecoveries::awaitService)

@@ -349,7 +349,7 @@ public final class GroupRecovery {
     private void beginAnew(AppliedState held, String flaw) throws IOException {
         if (host == null || isOnlyVoter(host, held)) {
             throw new IOException(flaw
-                    + ". This member knows of no other member that could repair it. Keep this"
+                    + ". As far as this member knows, there is no other member that could repair this one. Keep this"
                     + " member's files, and use the first remedy that applies. (1) If you still"
                     + " have the missing files, put back the state machine's files or the WAL. (2) If those files"
                     + " are lost and another member leads, remove this member and add it again."

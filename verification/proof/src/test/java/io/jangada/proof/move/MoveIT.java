@@ -204,7 +204,7 @@ class MoveIT {
         assertThat(sites.migrate("switch", etcd, jangada, "--wait=1ms", PATIENT_DIAL).exits(1))
                 .contains("still loading the source's snapshot");
         assertThat(sites.migrate("switch", etcd, jangada, "--without-source").exits(1))
-                .contains("still loading a snapshot", "the source responds");
+                .contains("a snapshot is filling", "the source responds");
         assertThat(etcd.delete("large1", "large3").getDeleted()).isEqualTo(22);
         etcd.compact(etcd.put("during the interrupted fill", 0));
         jangada.members().getFirst().restart("--max-request-bytes=200000");
@@ -346,7 +346,7 @@ class MoveIT {
             String endpoint = "https://127.0.0.1:" + proxy.port();
             assertThat(sites.migrate("switch", jangada, endpoint, "--max-pause=1s", "--wait=3m")
                     .exits(1)).contains(
-                            "the source is open again for writes: the write pause exceeded --max-pause of 1s");
+                            "the source is open again: the write pause exceeded --max-pause of 1s");
         }
         assertThat(isFenced(jangada)).isFalse();
     }
@@ -370,7 +370,7 @@ class MoveIT {
         etcd.maintenance().alarm(AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE)
                 .setAlarm(AlarmType.NOSPACE).setMemberID(7).build());
         assertThat(sites.migrate("check", etcd, jangada, "--sample=100ms", PATIENT_DIAL).exits(1))
-                .contains("DIVERGED", "the source has a NOSPACE alarm on member 7");
+                .contains("DIVERGED", "the source has NOSPACE on member 7");
     }
 
     @Test

@@ -106,7 +106,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             state.writeSnapshot(out);
             return "reached revision " + state.revision() + " of chain " + state.chain()
                     + (state.timeMillis() == 0
-                            ? "; the users and leases come from a snapshot that was taken after that revision"
+                            ? ", with the users and leases of a later snapshot"
                             : ", as of " + backup.moments().text(state.timeMillis()));
         } catch (IOException | UncheckedIOException failed) {
             throw tempDir.explain(failed);

@@ -43,13 +43,13 @@ final class UntilSignal {
 
     private Optional<String> awaitProblem() {
         if (!hasLastRound.completeOnTimeout(false, STOP_SECONDS_MAX, TimeUnit.SECONDS).join()) {
-            return Optional.of("stopped, but could not store the latest revisions in the backup");
+            return Optional.of("stopped, but could not store the latest revisions");
         }
         long chain = backup.status().lastSegment().getChain();
         return backup.status().restorable().getChain() == chain
                 ? Optional.empty()
-                : Optional.of("stopped before a snapshot of backup chain " + chain
-                        + " was confirmed as stored, so the"
+                : Optional.of("stopped before a snapshot of chain " + chain
+                        + " was confirmed, so the"
                         + " latest revisions may not be restorable");
     }
 }

@@ -85,10 +85,10 @@ final class GroupOutputs {
 
     private static String margin(OptionalInt survives) {
         if (survives.isEmpty()) {
-            return "too few hosts responded to tell how many more failures the group can survive";
+            return "too few hosts answer to tell how many more failures the group survives";
         }
         return switch (survives.getAsInt()) {
-            case 0 -> "the group cannot survive another failure";
+            case 0 -> "the group survives no further failure";
             case 1 -> "the group survives 1 more failure";
             default -> "the group survives " + survives.getAsInt() + " more failures";
         };
@@ -141,13 +141,12 @@ final class GroupOutputs {
         found.missing()
                 .forEach(member -> output.row(group, hex(member), found.index(), null, "missing"));
         if (!found.differing().isEmpty()) {
-            output.fail("the state machines of these members have diverged: "
-                    + String.join(",", hex(found.differing()))
-                    + "; see docs/library/state-machine-faults.md");
+            output.fail("the states of these members differ: "
+                    + String.join(",", hex(found.differing())));
         }
         if (!found.missing().isEmpty()) {
             output.fail(
-                    "could not compare these members, because they are down, too slow, or run a different version: "
+                    "these members are down or too slow, or run another version: "
                             + String.join(",", hex(found.missing())));
         }
         return output;
@@ -155,7 +154,7 @@ final class GroupOutputs {
 
     static Output withWarnings(Output output, GroupSurvey survey) {
         survey.unanswered()
-                .forEach((address, why) -> output.warn("no response from " + address + ": " + why));
+                .forEach((address, why) -> output.warn("no answer from " + address + ": " + why));
         for (long group : survey.groups()) {
             explanations(survey, group, GroupProblem.GENERATIONS_DIFFER)
                     .forEach(why -> output.warn("ALARM for group " + group + ": " + why));

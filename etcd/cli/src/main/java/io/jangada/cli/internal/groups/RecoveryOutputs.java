@@ -19,7 +19,7 @@ final class RecoveryOutputs {
                         plan.last().index(), missing,
                         plan.abandonedGenerations(), plan.id());
         output.note("Member " + member
-                + " would continue as the only member, with all writes up to index "
+                + " would go on alone, with all writes up to index "
                 + plan.last().index() + " of its log.");
         if (!missing.isEmpty()) {
             output.note("You would lose any other writes that the missing members " + missing
@@ -48,10 +48,10 @@ final class RecoveryOutputs {
         Output output = new Output("group", "member", "generation", "serves").row(group, member,
                 plan.generation(), serves);
         output.note(serves
-                ? "Group " + group + " is recovered, and is serving requests on member " + member
+                ? "Group " + group + " is recovered, and serves on member " + member
                         + "."
                 : "Group " + group
-                        + " is recovered, but is not serving requests yet. Next, restart the application that hosts member "
+                        + " is recovered, but does not serve yet. Next, restart the application that hosts member "
                         + member
                         + ", or have that application start the group. Wait until the group has a leader.");
         output.note("To bring an old member back, add its host to --hosts, and then:");

@@ -19,8 +19,8 @@ record SpaceAnswer(ByteString prefix, SpaceReport report) implements Answer {
         lines.line(
                 GoText.size(report.getInUseBytes()) + " in use at revision " + report.getRevision()
                         + (report.getQuotaBytes() == 0
-                                ? "; no quota is set."
-                                : ", out of a quota of " + GoText.size(report.getQuotaBytes())
+                                ? ", without a quota."
+                                : ", of a quota of " + GoText.size(report.getQuotaBytes())
                                         + "."));
         String scope = prefix.isEmpty() ? "" : " with the prefix " + GoText.quoted(prefix);
         if (report.getKeysCount() == 0) {

@@ -45,8 +45,7 @@ final class SpaceClient {
             }
             if (System.nanoTime() - toldNanos >= PROGRESS_INTERVAL.toNanos()) {
                 toldNanos = System.nanoTime();
-                StandardError.say("measuring the keys: " + GoText.size(response.getScannedBytes())
-                        + " scanned so far");
+                StandardError.say("measuring the keys: " + GoText.size(response.getScannedBytes()));
             }
             response = ClientCalls.blockingUnaryCall(member, ReportService.SPACE,
                     within(stepMillis), step);

@@ -70,7 +70,7 @@ class BackupPitfallsIT extends BackupScenario {
         site.start(member);
         site.await("a waiting command", () -> {
             source.put("a");
-            return site.linesWith("another command is already writing") > 0;
+            return site.linesWith("another command appends") > 0;
         });
         first.close();
         source.put("b");

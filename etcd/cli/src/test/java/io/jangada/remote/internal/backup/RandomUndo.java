@@ -43,7 +43,7 @@ record RandomUndo(OneMember member, BackupSite site, RandomWrites writes, Splitt
         site.note(result.output);
         boolean mayRefuse = usesBackup && !isBackedUp.test(revision);
         if (mayRefuse && result.hasFailed
-                && !result.output.contains("not all keys were restored")) {
+                && !result.output.contains("not all keys are back")) {
             writes.source().expectPuts(List.of());
             return;
         }

@@ -190,7 +190,7 @@ class MistakesIT extends TwoClusters {
         var renewals = LeaseGrpc.newBlockingV2Stub(etcd.asRoot()).leaseKeepAlive();
         renewals.write(LeaseKeepAliveRequest.newBuilder().setID(7).build());
         assertThat(renewals.read().getTTL()).isPositive();
-        assertThat(move(etcd)).contains("Lease keep-alive streams: 1.",
+        assertThat(move(etcd)).contains("Streams that renew leases: 1.",
                 "would believe that it still holds its lock");
 
         renewals.halfClose();
@@ -262,7 +262,7 @@ class MistakesIT extends TwoClusters {
                 source.alarm(AlarmAction.ACTIVATE, foreign);
             }
         }).run().fails())
-                .contains("not switched, and the source has writes blocked by a migration");
+                .contains("not switched, and the source is closed by a fence");
         assertThat(source.alarms()).containsExactly(foreign);
         assertRefuses(jangada, "standby");
     }

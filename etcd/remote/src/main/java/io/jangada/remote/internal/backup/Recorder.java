@@ -284,8 +284,8 @@ final class Recorder implements AutoCloseable {
 
     private void skipTo(Segment.Link link, Takeover rule) {
         if (!hasSeenWriter) {
-            job.say("another command is already writing to chain " + link.header().getChain()
-                    + " of this backup; this command stands by, and takes over when the other one stops");
+            job.say("another command appends to chain " + link.header().getChain()
+                    + "; this one takes over when that one stops");
         }
         hasSeenWriter = true;
         job.history().stoodBy();

@@ -190,7 +190,6 @@ final class Retention {
         // A batch can fail in part. A chain's last segment must go last, because it shows whose files are left.
         job.files().destination().deleteAll(names.subList(0, names.size() - 1));
         job.files().destination().delete(names.getLast());
-        job.say("deleted the old files of backup chain " + chain + ": " + names.size()
-                + " in total");
+        job.say("deleted the old files of chain " + chain + ": " + names.size());
     }
 }

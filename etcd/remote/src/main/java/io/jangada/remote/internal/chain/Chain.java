@@ -271,7 +271,7 @@ public final class Chain {
             if (present > expected) {
                 problems.add(new FileName(number, expected, Kind.SEGMENT) + (present == expected + 1
                         ? " is missing"
-                        : " and the next " + (present - expected - 1) + " file(s) are missing"));
+                        : " and the next " + (present - expected - 1) + " are missing"));
             }
             expected = present + 1;
         }

@@ -163,7 +163,7 @@ public record ChainFiles(Destination destination, Progress progress) {
                 InputStream in = new GZIPInputStream(packed, Packing.BUFFER_BYTES)) {
             if (!copy(in, out, "reading " + file).equals(manifest.getSha256())) {
                 throw new DamagedFileException(file,
-                        "is corrupt: its SHA-256 checksum does not match");
+                        "is damaged: its SHA-256 is wrong");
             }
         } catch (ZipException | EOFException malformed) {
             throw new DamagedFileException(file, malformed);

@@ -22,8 +22,8 @@ public final class DamagedFileException extends IOException {
             case NoSuchFileException ignored -> "is missing";
             case UnreadableFileException refused ->
                 (refused.isArchived() ? "is archived: " : "is unreadable: ") + refused.getMessage();
-            case EOFException ignored -> "is corrupt: it is truncated";
-            default -> "is corrupt: " + cause.getMessage();
+            case EOFException ignored -> "is damaged: it ends too early";
+            default -> "is damaged: " + cause.getMessage();
         });
         initCause(cause);
     }

@@ -73,7 +73,7 @@ public final class Packing {
         all.substring(0, Math.max(0, end)).asReadOnlyByteBufferList().forEach(digest::update);
         ByteString sha256 = ByteString.copyFrom(digest.digest());
         if (end < Integer.BYTES || !all.endsWith(sha256)) {
-            throw new DamagedFileException(file, "is corrupt: its SHA-256 checksum does not match");
+            throw new DamagedFileException(file, "is damaged: its SHA-256 is wrong");
         }
         int version = all.substring(0, Integer.BYTES).asReadOnlyByteBuffer().getInt();
         if (version != VERSION) {

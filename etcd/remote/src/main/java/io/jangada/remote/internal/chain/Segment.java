@@ -44,7 +44,7 @@ public record Segment(BackupSegment content, ByteString sha256, ByteString packe
     public void requireAfter(ByteString previous) throws DamagedFileException {
         if (!header().getPrevious().equals(previous)) {
             throw new DamagedFileException(FileName.of(header(), FileName.Kind.SEGMENT),
-                    "records a checksum of the previous backup file, and that checksum does not match. One of the two files"
+                    "does not continue the file before it. One of the two files"
                             + " is corrupt or was replaced");
         }
     }

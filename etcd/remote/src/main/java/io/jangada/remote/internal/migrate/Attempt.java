@@ -166,7 +166,7 @@ final class Attempt {
     /* Stops the source's writes. If the comparison fails, it reopens the source, and ends the command. */
     private void pause(long attempt, Consumer<Deadline> compare) {
         AlarmMember fence = Fences.of(move.target().clusterId(), attempt);
-        move.progress().say("stopping the writes on the source for the final comparison");
+        move.progress().say("stopping the writes of the source");
         Deadline end = Calls.deadline(pauseMax);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (Context.CancellableContext limited = Context.current().withDeadline(end, timer)) {
@@ -216,7 +216,7 @@ final class Attempt {
 
     static CommandFailure notSwitched(Standing source, String reason) {
         return CommandFailure.error("not switched, and the source "
-                + (source.acceptsWrites() ? "is open again for writes" : source.access()) + ": "
+                + (source.acceptsWrites() ? "is open again" : source.access()) + ": "
                 + reason);
     }
 

@@ -65,7 +65,7 @@ public final class Check {
         if (mayFollow) {
             ok("history",
                     "the target is at revision " + look.target().revision()
-                            + ", and the source is at revision "
+                            + " of "
                             + look.source().revision());
         } else {
             say("problem", look.state() == State.OWN_USERS ? "users" : "history", look.reason());
@@ -99,7 +99,7 @@ public final class Check {
     private void alarms(Look look) {
         List<String> found = new ArrayList<>();
         if (look.source().isFenced()) {
-            found.add("\"migrate switch\" has blocked writes on the source");
+            found.add("the source is closed by a switch");
         }
         look.source().otherAlarms().forEach(alarm -> found.add("the source " + alarm));
         look.target().otherAlarms().forEach(alarm -> found.add("the target " + alarm));
@@ -124,7 +124,7 @@ public final class Check {
             ok("users",
                     move.sourceUsers().stamp().getEnabled()
                             ? "users are migrated with their passwords, and must log in again"
-                            : "authentication is not enabled");
+                            : "not enabled");
         }
     }
 
@@ -150,9 +150,9 @@ public final class Check {
         double made = count * 1e9 / sample.toNanos();
         double taken = tried * 1e9 / (System.nanoTime() - begunNanos);
         judge("rate", made / taken, 1 / SPEED_FACTOR,
-                "the source writes " + Math.round(made)
-                        + " revisions per second, and the target applied "
-                        + Math.round(taken) + " per second in a test");
+                "the source makes " + Math.round(made)
+                        + " revisions a second, and the target took "
+                        + Math.round(taken) + " in a trial");
     }
 
     private void examine(String subject, Runnable check) {

@@ -79,7 +79,7 @@ final class Filling {
         batch.setIsLast(true).setCompactRevision(compactRevision);
         send();
         move.progress()
-                .say("loaded the snapshot into the target, up to revision " + revision(last));
+                .say("filled the target up to revision " + revision(last));
     }
 
     private void row(ByteBuffer key, ByteBuffer value) throws IOException {
@@ -157,7 +157,7 @@ final class Filling {
         batch.clear().setAfter(last);
         batchBytes = 0;
         move.progress()
-                .sometimes(() -> "filling the target from the snapshot: at revision "
+                .sometimes(() -> "filling the target: at revision "
                         + revision(last) + ", "
                         + GoText.size(readBytes) + " of at most " + GoText.size(snapshot.bytes()));
     }

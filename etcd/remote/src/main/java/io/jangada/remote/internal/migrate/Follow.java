@@ -74,7 +74,7 @@ public final class Follow {
                 }
             });
             move.progress().say(
-                    "\"migrate switch\" has enabled writes on the target: there is nothing more to follow");
+                    "a switch has opened the target: there is nothing more to follow");
         } catch (RuntimeException failed) { // An interrupt ends calls, waits and reads of files, each with its own exception.
             if (setRunner(null).isPresent()) {
                 throw failed;
@@ -277,6 +277,6 @@ public final class Follow {
                         + (move.source().revision() - revision) + " behind"
                         + (move.source().alarms().stream().noneMatch(Fences::isFence)
                                 ? ""
-                                : "; \"migrate switch\" has blocked writes on the source"));
+                                : "; a switch has stopped the writes of the source"));
     }
 }

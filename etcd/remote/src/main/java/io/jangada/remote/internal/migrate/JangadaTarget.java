@@ -67,7 +67,7 @@ final class JangadaTarget implements Target {
 
     @Override
     public void fill(String reason) {
-        move.progress().say(reason + ": filling the target from a snapshot of the source");
+        move.progress().say(reason + ": filling the target from a snapshot");
         try (Download download = Download.of(SnapshotSource.preferringSame(move.source()),
                 move.tempDir(), move.progress())) {
             move.requireProvenRevision();

@@ -154,7 +154,7 @@ record Look(Move move, State state, Optional<Standing> ofSource, Optional<Standi
                         + found.revision() + ") " + found.access())
                 .orElse(side.endpoints().isEmpty()
                         ? "unknown"
-                        : side.endpoints() + " does not respond");
+                        : side.endpoints() + " does not answer");
     }
 
     /** The end of a command that refuses, or the failure after which it looks again. */

@@ -19,17 +19,16 @@ final class SourceClients {
         long watchCount = members.stream().mapToLong(one -> one.openCalls("Watch")).sum();
         int unknownCount = source.client().endpoints().size() - members.size();
         if (renewalCount + watchCount > 0) {
-            progress.say("the source still has clients. Lease keep-alive streams: " + renewalCount
-                    + ". Watch streams: " + watchCount
-                    + " (a running \"migrate follow\" counts as one). Point the clients at the target, and"
+            progress.say("the source still has clients. Streams that renew leases: " + renewalCount
+                    + ". Streams that watch: " + watchCount
+                    + ", with that of \"migrate follow\" until it ends. Point the clients at the target, and"
                     + " run this command again for a new count.");
         } else if (unknownCount == 0) {
-            progress.say("the source has no clients that are renewing leases or watching keys.");
+            progress.say("the source has no clients that renew leases or watch.");
         }
         if (unknownCount > 0) {
             progress.say(unknownCount
-                    + " of the source's members do not serve /metrics, so their clients cannot be counted. They"
-                    + " may still have clients.");
+                    + " of the source's members do not send /metrics, so they may still have clients.");
         }
         progress.say(
                 "Move every client off the source. A client that stays there would believe that it still holds its"

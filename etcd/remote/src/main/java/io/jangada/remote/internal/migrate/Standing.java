@@ -74,10 +74,8 @@ record Standing(long id, boolean isJangada, List<AlarmMember> alarms, StandbyRec
     /** The alarms that are no fences, in words. */
     List<String> otherAlarms() {
         return alarms.stream().filter(alarm -> !Fences.isFence(alarm))
-                .map(alarm -> "has a " + alarm.getAlarm() + " alarm"
-                        + (alarm.getMemberID() == 0
-                                ? ""
-                                : " on member " + GoText.id(alarm.getMemberID())))
+                .map(alarm -> "has " + alarm.getAlarm() + " on member "
+                        + GoText.id(alarm.getMemberID()))
                 .toList();
     }
 
@@ -85,11 +83,11 @@ record Standing(long id, boolean isJangada, List<AlarmMember> alarms, StandbyRec
     String access() {
         List<String> parts = new ArrayList<>(otherAlarms());
         if (isFenced()) {
-            parts.add("has writes blocked by a migration");
+            parts.add("is closed by a fence");
         }
         if (follows()) {
             parts.add("follows cluster " + GoText.id(record.getSource())
-                    + (isFilling() ? " (still loading a snapshot)" : ""));
+                    + (isFilling() ? " (a snapshot is filling it)" : ""));
         }
         return parts.isEmpty() ? "accepts writes" : String.join(" and ", parts);
     }

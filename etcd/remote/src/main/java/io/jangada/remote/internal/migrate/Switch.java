@@ -86,7 +86,7 @@ public final class Switch {
                         + Duration.ofNanos(System.nanoTime() - pause.begunNanos()).toMillis()
                         + " ms"
                         + pause.shortestTtlSeconds()
-                                .map(ttl -> "; the shortest lease TTL is " + ttl + " s")
+                                .map(ttl -> "; the shortest lease lasts " + ttl + " s")
                                 .orElse(""));
         report(end);
     }

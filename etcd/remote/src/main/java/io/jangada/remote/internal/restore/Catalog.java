@@ -177,7 +177,7 @@ public final class Catalog {
         Span.joined(coverage.spans())
                 .forEach(span -> lines.add("  restores: " + moments.text(span)));
         if (coverage.spans().isEmpty()) {
-            lines.add("  restores: nothing, because this backup chain has no complete snapshot");
+            lines.add("  restores: nothing, because it has no complete snapshot");
         }
         List<String> problems = coverage.chain().problems();
         problems.stream().limit(PROBLEMS_SHOWN_MAX)

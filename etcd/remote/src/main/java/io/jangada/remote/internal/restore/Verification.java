@@ -63,9 +63,7 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
                 tryToRestore(newest.chain(), span.get());
             } else {
                 problems.add(
-                        "backup chain " + newest.chain().number()
-                                + " cannot be restored to its latest state, because a"
-                                + " required file is missing or unusable");
+                        "chain " + newest.chain().number() + " cannot restore its latest moment");
             }
         }
         return new Result(catalog, List.copyOf(problems));
@@ -106,7 +104,7 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
             }
         }
         LongConsumer meter = files.progress()
-                .meter("reading the changes recorded in backup chain " + chain.number());
+                .meter("reading the segments of chain " + chain.number());
         Segment.Link last = null;
         List<Long> numbers = List.copyOf(chain.numbers(Kind.SEGMENT));
         try (SegmentReader reader = chain.read(numbers)) {

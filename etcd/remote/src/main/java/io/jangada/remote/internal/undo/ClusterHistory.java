@@ -102,7 +102,7 @@ final class ClusterHistory {
                 notes.accept("The list is incomplete: " + Calls.text(ended) + ".");
             }
             if (after > 1) {
-                notes.accept("The search of the cluster's history covered only the revisions after "
+                notes.accept("The cluster lists the deletions after revision "
                         + after
                         + ". Older deletions can be listed only from a backup.");
             }

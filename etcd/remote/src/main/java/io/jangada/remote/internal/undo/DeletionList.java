@@ -67,7 +67,7 @@ final class DeletionList {
                     + Tally.keys(deletion.count()) + time + ": " + deletion.samples());
             out.accept((deletion.hasNamespace()
                     ? "  this deleted the Namespace; restore it"
-                    : "  undo this and all later deletions") + " with: --at "
+                    : "  undo it and all later ones") + " with: --at "
                     + (deletion.revision() - 1)
                     + flags);
         }

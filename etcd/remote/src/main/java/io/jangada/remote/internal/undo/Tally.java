@@ -111,7 +111,7 @@ final class Tally {
                     + ". To replace them with the"
                     + " old values, rerun the command with --overwrite");
         }
-        String heading = problems.isEmpty() ? "" : "not all keys were restored: ";
+        String heading = problems.isEmpty() ? "" : "not all keys are back: ";
         if (count(Fate.RACED) > 0) {
             problems.add("restored " + keys(count(Fate.RACED))
                     + " that a client had written and deleted while this command was running. If you do not want"

@@ -222,8 +222,8 @@ public final class Undo {
         if (!hasChanges) {
             throw isDeletion
                     ? CommandFailure.error("nothing to undo: " + hint)
-                    : withChoices("nothing to undo: all selected keys that existed at revision "
-                            + revision + " are still there, unchanged");
+                    : withChoices("nothing to undo: no key of revision "
+                            + revision + " was deleted or changed since");
         }
         out.accept("Plan for revision " + revision + ":");
         tally.printCounts();

@@ -40,7 +40,7 @@ class SegmentFormatTest {
     void findsAChangeUnderValidCompression() {
         assertThatThrownBy(() -> Segment.unpack(FILE,
                 file("00000001" + MESSAGE.replace("09", "08"), "00000001" + MESSAGE)))
-                .hasMessage(FILE + " is corrupt: its SHA-256 checksum does not match");
+                .hasMessage(FILE + " is damaged: its SHA-256 is wrong");
     }
 
     @Test

@@ -119,8 +119,8 @@ class ChainChoiceTest {
         assertThat(new Verification(backup.files, new Moments(Clock.systemUTC()), tempDir).run(0)
                 .problems())
                 .contains(
-                        "backup chain 1 cannot be restored to its latest state, because a required file is missing or unusable",
-                        "backup chain 2 cannot be restored to its latest state, because a required file is missing or unusable");
+                        "chain 1 cannot restore its latest moment",
+                        "chain 2 cannot restore its latest moment");
         assertThat(backup.lines).anyMatch(line -> line.contains("must pass --chain"));
     }
 

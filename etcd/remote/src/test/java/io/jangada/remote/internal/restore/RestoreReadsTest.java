@@ -62,7 +62,7 @@ class RestoreReadsTest {
             trips.run(() -> {
                 for (int number = 3; reader.hasNext(); number--) {
                     assertThatThrownBy(reader::next)
-                            .hasMessageContaining(number + ".segment.gz is corrupt");
+                            .hasMessageContaining(number + ".segment.gz is damaged");
                 }
                 return true;
             });

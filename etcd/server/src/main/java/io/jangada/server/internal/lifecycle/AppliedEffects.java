@@ -112,7 +112,7 @@ record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, 
         if (now.getSource() != restrictions.standby().getSource()) {
             Loggers.SERVER.info(now.getSource() == 0
                     ? "cluster is open for writes"
-                    : "cluster is a standby, and refuses client writes source-cluster-id="
+                    : "cluster is a standby source-cluster-id="
                             + Long.toHexString(now.getSource()));
         }
         restrictions.setStandby(now);
