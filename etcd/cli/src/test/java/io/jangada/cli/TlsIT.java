@@ -233,7 +233,7 @@ class TlsIT {
         Cluster.await("the new authority", 120,
                 () -> curl(member, client, "/health").contains("\"health\":\"true\""));
 
-        assertThat(member.logged()).contains("reloaded the TLS files");
+        assertThat(member.logged()).contains("TLS files read again");
     }
 
     private static List<String> shown(PeerTls client) {

@@ -86,7 +86,7 @@ public final class Event {
 
     @Override
     public String toString() {
-        return type + " at revision " + revision() + " (key size " + keyValue.key().size()
-                + " bytes)";
+        return type + " at " + revision() + " of a key of " + keyValue.key().size()
+                + " bytes";
     }
 }

@@ -99,7 +99,7 @@ final class SimulateCommand implements Callable<Integer> {
         List<String> missing = Marks.missing(result.marks());
         System.out.println("reached " + (Marks.all().size() - missing.size()) + " of "
                 + Marks.all().size() + " rare points"
-                + (missing.isEmpty() ? "" : "; not reached: " + String.join(", ", missing)));
+                + (missing.isEmpty() ? "" : "; not: " + String.join(", ", missing)));
         if (result.broken() > 0) {
             return 1;
         }
@@ -173,13 +173,13 @@ final class SimulateCommand implements Callable<Integer> {
     }
 
     private void explain(Verdict.Broken broken) {
-        System.out.println("looking for a smaller scenario that also fails, in at most "
+        System.out.println("looking for a smaller scenario, in at most "
                 + shrinkRuns + " runs");
         Verdict.Broken smallest = Shrinking.shrink(broken, shrinkRuns);
         System.out.println(smallest.scenario());
         Replay.timeline(smallest).forEach(line -> System.out.println("  " + line));
         System.out.println("again:\n  " + Replay.command(smallest.scenario()));
         System.out
-                .println("to reproduce the failure as a test:\n" + Replay.test(smallest).indent(2));
+                .println("as a test:\n" + Replay.test(smallest).indent(2));
     }
 }

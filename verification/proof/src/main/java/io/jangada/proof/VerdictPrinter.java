@@ -48,14 +48,14 @@ final class VerdictPrinter {
         int checksMax = SHRINKING_OPERATIONS_MAX / Math.max(1, history.operations().size());
         History smallest = Shrinker.shrink(RevisionChecker::check, history, violated,
                 Math.min(SHRINKING_CHECKS_MAX, checksMax)).history();
-        System.out.println("the smallest history found with this violation has "
+        System.out.println("the smallest history found that shows it has "
                 + smallest.operations().size() + " operations and " + smallest.watches().size()
                 + " watches:");
         smallest.operations().forEach(each -> System.out.println("  " + each));
         smallest.watches().forEach(each -> System.out.println("  " + each));
         if (html != null) {
             Files.writeString(html, Timeline.html(smallest, violated));
-            System.out.println("wrote a diagram of the violation to " + html);
+            System.out.println("picture in " + html);
         }
     }
 }

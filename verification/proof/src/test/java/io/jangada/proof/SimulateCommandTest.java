@@ -18,7 +18,7 @@ class SimulateCommandTest {
         Ended ended = run("--seed", "1", "--seeds", "2", "--time", "2s", "--faults", "none",
                 "--jobs", "2");
         assertThat(ended.out()).startsWith("seeds 1 to 2").contains("2 seeds, 0 broken: ")
-                .contains(" simulated hours a minute").contains("rare points; not reached: ");
+                .contains(" simulated hours a minute").contains("rare points; not: ");
         assertThat(ended.code()).isZero();
     }
 

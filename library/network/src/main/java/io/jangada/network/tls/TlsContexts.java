@@ -152,7 +152,7 @@ public final class TlsContexts {
         Path certificate = tls.certificateFile();
         return loaded.check(
                 () -> LOG.log(System.Logger.Level.INFO,
-                        "reloaded the TLS files certificate=" + certificate),
+                        "TLS files read again certificate=" + certificate),
                 reason -> LOG.log(System.Logger.Level.WARNING,
                         () -> "TLS files have changed and are no good, the former ones stay in use: "
                                 + reason

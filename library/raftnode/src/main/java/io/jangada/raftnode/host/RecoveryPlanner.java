@@ -75,15 +75,14 @@ public final class RecoveryPlanner {
 
         @Override
         public String toString() {
-            return "group " + node.group().id() + " will keep all committed writes up to index "
+            return "group " + node.group().id() + " keeps all writes up to index "
                     + commit
-                    + ", and " + (last.index() - commit) + " later log entries up to " + last
-                    + ". The group will lose any other writes that the missing members "
+                    + ", and " + (last.index() - commit) + " more entries up to " + last
+                    + "; it loses all other writes that the members "
                     + missing.stream().map(Long::toHexString).toList() + " may have acknowledged"
                     + (abandoned().isEmpty()
                             ? ""
-                            : ". This recovery also replaces other recoveries of the group, so all writes made"
-                                    + " after them will be lost. The replaced recoveries have the generation numbers "
+                            : ", and all writes of the other recoveries, with the generations "
                                     + abandoned());
         }
     }

@@ -145,7 +145,7 @@ final class Faults {
     private record FullDisk(Member member) implements Fault {
         @Override
         public String text() {
-            return "disk full on " + member.name();
+            return "full disk of " + member.name();
         }
 
         @Override

@@ -116,7 +116,7 @@ final class Nemesis {
             if (!member.isAlive()) {
                 exits++;
                 timeline.accept(String.format(Locale.ROOT,
-                        "%9.3f s  %s exited unexpectedly; restarting it", clock.seconds(),
+                        "%9.3f s  %s has exited on its own; restarting it", clock.seconds(),
                         member.name()));
                 member.start();
             }

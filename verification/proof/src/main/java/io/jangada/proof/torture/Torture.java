@@ -120,7 +120,7 @@ public final class Torture {
         }
         Duration load = Duration.ofNanos(clock.nanos() - begin);
         out.accept(
-                String.format(Locale.ROOT, "%9.3f s  fault injection finished", clock.seconds()));
+                String.format(Locale.ROOT, "%9.3f s  the faults are over", clock.seconds()));
         broken.addAll(new Ending(cluster, clock).run(last, plan.keys(), watchers));
         out.accept(String.format(Locale.ROOT, "%9.3f s  checking", clock.seconds()));
         History history = history(clients.stream().map(Client::record).toList(), watchers);
@@ -149,13 +149,13 @@ public final class Torture {
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
         kinds.addAll(plan.faults());
         if (kinds.contains(FaultKind.CLOCK) && !isInstalled("faketime")) {
-            out.accept("skipping the clock fault, because faketime is not installed");
+            out.accept("skipped: clock, as the program faketime is not installed");
             kinds.remove(FaultKind.CLOCK);
         }
         if (kinds.contains(FaultKind.DISK) && !disks
                 .mount(cluster.members().stream().map(Member::dataFolder).toList())) {
             out.accept(
-                    "skipping the disk fault, because this process cannot mount a tmpfs");
+                    "skipped: disk, as this process cannot mount a tmpfs");
             kinds.remove(FaultKind.DISK);
         }
         return kinds;
@@ -184,7 +184,7 @@ public final class Torture {
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
-        out.accept(String.format(Locale.ROOT, "%9.3f s  %d members are ready; data and logs in %s",
+        out.accept(String.format(Locale.ROOT, "%9.3f s  %d members serve; data and logs in %s",
                 clock.seconds(), plan.members(), plan.folder()));
     }
 

@@ -53,7 +53,7 @@ final class Rollout {
             case Step.Wait(String reason) -> "waiting: " + reason;
             case Step.MarkFounded ignored -> {
                 objects.markFounded();
-                yield "marked the cluster as bootstrapped: from now on, a pod with an empty volume joins this cluster";
+                yield "the cluster exists: from now on, a pod with an empty volume joins this cluster";
             }
             case Step.EvictPod(var pod) -> {
                 objects.evict(pod);
@@ -62,11 +62,11 @@ final class Rollout {
             case Step.DeletePod(var pod) -> {
                 objects.delete(pod);
                 yield "restarting pod " + pod.ordinal()
-                        + "; the quorum does not depend on this pod";
+                        + ", which the quorum does not need";
             }
             case Step.AddMember(int ordinal) -> {
                 members.add(ordinal);
-                yield "added a cluster member for pod " + ordinal;
+                yield "added the member of pod " + ordinal;
             }
             case Step.RetireClaim(var claim) -> {
                 objects.retire(claim);
@@ -74,7 +74,7 @@ final class Rollout {
             }
             case Step.RemoveMember(int ordinal, long memberId) -> {
                 members.remove(memberId);
-                yield "removed the cluster member that ran in pod " + ordinal;
+                yield "removed the member of pod " + ordinal;
             }
             case Step.DeleteClaim(var claim) -> {
                 objects.delete(claim);

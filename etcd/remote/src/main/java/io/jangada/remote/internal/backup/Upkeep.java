@@ -242,8 +242,8 @@ final class Upkeep implements AutoCloseable {
         List<Span> spans = chain.spans();
         if (spans.isEmpty() || spans.getLast().end().getNumber() < last.getNumber()) {
             if (isKnown) {
-                job.say("backup chain " + last.getChain()
-                        + " has lost files, so the backup will take a new snapshot. "
+                job.say("chain " + last.getChain()
+                        + " has lost files, and needs a new snapshot. "
                         + String.join("; ", chain.problems()));
             }
             newest = BackupHeader.getDefaultInstance();

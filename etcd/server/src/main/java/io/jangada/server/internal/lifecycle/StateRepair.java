@@ -209,7 +209,7 @@ final class StateRepair {
                 throw new UncheckedIOException(unwritable);
             }
             LOGGER.info(
-                    "this member was rebuilt from the other members, and its CORRUPT alarm is cleared member={}",
+                    "rebuilt from the other members member={} hint=\"its CORRUPT alarm is cleared\"",
                     Long.toHexString(identity.memberId()));
         } else if (corrupt && rebuilds && quarantine.step() == Step.NONE && peerUrls().size() > 1) {
             restart(Step.DIFFERS, peerUrls(), RebuildReason.differs(identity.memberId()));
