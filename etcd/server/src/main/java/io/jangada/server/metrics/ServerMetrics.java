@@ -264,7 +264,7 @@ public final class ServerMetrics {
     public void attachOrigin(long clusterId, Supplier<Optional<String>> origin) {
         GaugeWithCallback.builder().name("jangada_server_origin")
                 .help("Always 1, labeled with the hexadecimal cluster ID and how the cluster was created, for"
-                        + " example by a restore.")
+                        + " example by a restore. Absent while the member does not know that, as in a new single-member cluster.")
                 .labelNames("cluster_id", "origin")
                 .callback(gauge -> origin.get()
                         .ifPresent(known -> gauge.call(1, Long.toHexString(clusterId), known)))

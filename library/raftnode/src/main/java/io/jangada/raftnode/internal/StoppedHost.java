@@ -163,8 +163,8 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         if (!all.contains(self)) {
             throw new IOException(
                     ("member %x is not part of the latest membership in its own log: %s. Force the new cluster on"
-                            + " a current member instead. If none survives, save a snapshot of this member's data,"
-                            + " and restore that snapshot")
+                            + " a current member instead. If none survives, see docs/server/troubleshooting.md."
+                            + " This member's data is missing all writes made after its removal")
                             .formatted(self, members));
         }
         List<ConfChange> changes = new ArrayList<>();

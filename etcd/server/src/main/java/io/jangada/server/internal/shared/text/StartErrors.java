@@ -17,9 +17,9 @@ public final class StartErrors {
     /** The message about a member that was removed from the cluster. */
     public static String removedLine(long member) {
         return "member " + Long.toHexString(member) + " has been permanently removed from the"
-                + " cluster: its data directory can be deleted, unless a peer was started with"
-                + " --force-new-cluster. In that case, keep the directory, because the new cluster may be missing"
-                + " this member's writes";
+                + " cluster: its data directory can be deleted if the cluster still works. Keep the directory if"
+                + " no current member survives, or if a peer was started with --force-new-cluster: it may hold the"
+                + " only copy of some writes";
     }
 
     /** The exception for {@code failure}: one line with its message and those of its causes. */
