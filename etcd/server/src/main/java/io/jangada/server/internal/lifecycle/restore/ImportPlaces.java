@@ -67,8 +67,8 @@ record ImportPlaces(Path dataDir, Path walDir) {
         boolean isThere = !etcdLog(keptLogOf(kept)).isEmpty()
                 || (isLogApart() && !etcdLog(walDir).isEmpty());
         if (!isThere) {
-            throw new StartException("cannot find etcd's write-ahead log in " + keptLogOf(kept)
-                    + ": pass the --wal-dir that you used for the import");
+            throw new StartException("there is no write-ahead log of etcd in " + keptLogOf(kept)
+                    + ": give the same --wal-dir as at the import");
         }
     }
 
