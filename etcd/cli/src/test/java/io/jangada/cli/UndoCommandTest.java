@@ -345,7 +345,8 @@ class UndoCommandTest {
         assertThat(scene.keys()).containsExactly("/a/1=old");
 
         member.compact();
-        assertThat(scene.undo(1, at, "--yes")).contains("from " + member.revision() + " on");
+        assertThat(scene.undo(1, at, "--yes"))
+                .contains("choose revision " + member.revision() + " or later");
     }
 
     @Test
