@@ -168,6 +168,14 @@ class ArrowsTest {
                 .onlyDependOnClassesThat(resideInAPackage("java..")).check(House.CLASSES);
     }
 
+    /** Netty 4.1 has no ticker. The Spring examples check every call into Netty, but their suite does not run for each change. */
+    @Test
+    void onlyTheSimulatorUsesNettysTicker() {
+        noClasses().that().resideOutsideOfPackage("io.jangada.simulation..").should()
+                .dependOnClassesThat().haveFullyQualifiedName("io.netty.util.concurrent.Ticker")
+                .check(House.CLASSES);
+    }
+
     @Test
     void partsOfSimulationUseOnlyTheValuesOfItsFirstPackage() {
         DescribedPredicate<JavaClass> values = belongToAnyOf(Scenario.class, Fault.class,

@@ -85,7 +85,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     }
 
     private long nowNanos() {
-        return context().executor().ticker().nanoTime();
+        return LoopClock.of(context()).nanos();
     }
 
     private boolean takesMessages() {

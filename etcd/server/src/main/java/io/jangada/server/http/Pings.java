@@ -2,6 +2,7 @@
 package io.jangada.server.http;
 
 import io.jangada.network.internal.ChannelTimers;
+import io.jangada.raftnode.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -12,7 +13,6 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -28,7 +28,7 @@ final class Pings extends IdleStateHandler {
 
     private final Http2ConnectionHandler codec;
     private final Times times;
-    private final Ticker ticker;
+    private final Clock clock;
     /** The bytes written since the client's last ping, without acknowledgements. */
     private long otherBytes;
     private long lastPingNanos;
@@ -44,17 +44,17 @@ final class Pings extends IdleStateHandler {
      */
     record Times(Duration gapMin, Duration interval, Duration timeout) {}
 
-    private Pings(Http2ConnectionHandler codec, Times times, Ticker ticker) {
+    private Pings(Http2ConnectionHandler codec, Times times, Clock clock) {
         super(times.interval.toMillis(), 0, 0, TimeUnit.MILLISECONDS);
         this.codec = codec;
         this.times = times;
-        this.ticker = ticker;
-        lastPingNanos = ticker.nanoTime();
+        this.clock = clock;
+        lastPingNanos = clock.nanos();
     }
 
     /** Adds the keep-alive before {@code next}, which is the context of the {@link JoinedWrites} of {@code codec}. */
     static void addBefore(ChannelHandlerContext next, Http2ConnectionHandler codec, Times times) {
-        Pings pings = new Pings(codec, times, next.executor().ticker());
+        Pings pings = new Pings(codec, times, LoopClock.of(next));
         next.pipeline().addBefore(next.name(), null, pings);
         codec.decoder()
                 .frameListener(new Http2FrameListenerDecorator(codec.decoder().frameListener()) {
@@ -67,7 +67,7 @@ final class Pings extends IdleStateHandler {
     }
 
     private void countPing() throws Http2Exception {
-        long nowNanos = ticker.nanoTime();
+        long nowNanos = clock.nanos();
         if (otherBytes > 0) {
             otherBytes = 0;
             earlyPings = 0;

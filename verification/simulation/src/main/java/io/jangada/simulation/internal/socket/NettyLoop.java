@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
  * Runs Netty's tasks and timers on a simulated loop, and ends with that loop. Netty's {@code EmbeddedChannel} would take every caller for its
  * own thread, and so hide the races between loops.
  */
-public final class NettyLoop extends AbstractScheduledEventExecutor implements EventLoop {
+public final class NettyLoop extends AbstractScheduledEventExecutor implements EventLoop, Clock {
     private final io.jangada.raftnode.EventLoop loop;
-    private final Ticker ticker;
+    private final VirtualTicker ticker;
     private long alarmNanos = Long.MAX_VALUE;
 
     private record VirtualTicker(Clock clock) implements Ticker {
@@ -71,6 +71,16 @@ public final class NettyLoop extends AbstractScheduledEventExecutor implements E
                 due.run();
             }
         }
+    }
+
+    @Override
+    public long nanos() {
+        return ticker.nanoTime();
+    }
+
+    @Override
+    public long wallNanos() {
+        return ticker.clock.wallNanos();
     }
 
     @Override
