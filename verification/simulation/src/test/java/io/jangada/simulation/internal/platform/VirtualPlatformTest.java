@@ -14,10 +14,14 @@ import io.jangada.server.internal.lifecycle.AssembledMember;
 import io.jangada.server.internal.lifecycle.Tuning;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import io.jangada.server.trace.Sampler;
+import io.jangada.simulation.internal.socket.ListeningSocket;
+import io.jangada.simulation.internal.socket.NettyLoop;
 import io.jangada.wal.disk.MemoryDisk;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +32,6 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,6 +59,7 @@ class VirtualPlatformTest {
         Cluster cluster = new Cluster(2);
         String leader = cluster.leader();
         Cluster.Call put = cluster.begin(leader, "kv/put", PUT.length());
+        cluster.loops.runFor(Duration.ofMillis(1)); // The headers arrive.
 
         CompletableFuture<Void> stop = cluster.member(leader).stop();
         cluster.loops.runFor(Duration.ofSeconds(2));
@@ -129,6 +133,7 @@ class VirtualPlatformTest {
     /** The members a, b and c, which are ready. */
     private static final class Cluster {
         private static final Sizes SIZES = new Sizes(192 << 20, 96 << 20, 2);
+        private static final Duration LATENCY = Duration.ofNanos(1);
 
         final Map<String, AssembledMember> members = new TreeMap<>();
         final Map<String, MemoryDisk> disks = new TreeMap<>();
@@ -191,14 +196,21 @@ class VirtualPlatformTest {
 
         /** Sends only the headers of a request. */
         Call begin(String name, String path, int bodyBytes, String... metadata) {
-            Call call = new Call();
+            var port = new ListeningSocket(newNettyLoop(), member(name).clientPorts()::accept);
+            Call call = new Call(port.dial(newNettyLoop(), calls.size() + 1, LATENCY));
             calls.add(call);
-            member(name).clientPorts().accept(call.channel);
             call.send("POST /v3/" + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
                     + bodyBytes + Stream.of(metadata).map(line -> "\r\nGrpc-Metadata-" + line)
                             .collect(Collectors.joining())
                     + "\r\n\r\n");
             return call;
+        }
+
+        /* On Netty's EmbeddedChannel, the member would measure a connection's idle time with the real clock. */
+        private NettyLoop newNettyLoop() {
+            return new NettyLoop(loops.loop("connection", thrown -> {
+                throw new AssertionError(thrown);
+            }), loops.clock());
         }
 
         void await(CompletableFuture<Void> event) {
@@ -209,7 +221,6 @@ class VirtualPlatformTest {
         void runUntil(BooleanSupplier isReached) {
             assertThat(loops.runUntil(() -> {
                 history.add(Long.toString(loops.clock().nanos()));
-                calls.forEach(Call::read);
                 return isReached.getAsBoolean();
             }, Duration.ofSeconds(30))).as("%s", calls.stream().map(call -> call.answer).toList())
                     .isTrue();
@@ -217,16 +228,22 @@ class VirtualPlatformTest {
 
         /** One request, on a connection of its own. */
         final class Call {
-            private final EmbeddedChannel channel = new EmbeddedChannel();
+            private final Channel channel;
             private final StringBuilder answer = new StringBuilder();
-            private long readNanos = loops.clock().nanos();
 
-            Call() {
-                channel.freezeTime();
+            Call(Channel channel) {
+                this.channel = channel;
+                channel.pipeline().addLast(new SimpleChannelInboundHandler<ByteBuf>() {
+                    @Override
+                    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+                        answer.append(bytes.toString(StandardCharsets.UTF_8));
+                    }
+                });
             }
 
             void send(String text) {
-                channel.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
+                var ignored = channel
+                        .writeAndFlush(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
             }
 
             /** Returns the answer once it contains {@code text}. */
@@ -235,16 +252,6 @@ class VirtualPlatformTest {
                 runUntil(() -> answer.indexOf(text) >= 0);
                 history.add(answer.substring(answer.indexOf("\r\n\r\n")));
                 return answer.toString();
-            }
-
-            private void read() {
-                channel.advanceTimeBy(loops.clock().nanos() - readNanos, TimeUnit.NANOSECONDS);
-                readNanos = loops.clock().nanos();
-                channel.runPendingTasks();
-                while (channel.readOutbound() instanceof ByteBuf bytes) {
-                    answer.append(bytes.toString(StandardCharsets.UTF_8));
-                    bytes.release();
-                }
             }
         }
     }
