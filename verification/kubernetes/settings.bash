@@ -5,7 +5,8 @@
 
 nodes=(node1 node2)
 version=$(sed -n 's|^  <version>\(.*\)<.*|\1|p' "$root/pom.xml")
-release=$(awk 'END { print $1 }' "$root/config/releases.txt")
+# These releases get an image: the last one, and 0.5.0, whose chart can make a split brain.
+releases=(0.5.0 "$(awk 'END { print $3 }' "$root/config/releases.txt")")
 built=$root/packages/target/quick
 archive=$built/jangada-$version-image-amd64.tar
 # With this prefix, a pull can reach only the node's own loopback interface.

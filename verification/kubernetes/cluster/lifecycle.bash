@@ -1,5 +1,5 @@
 # Starts, enters and stops the cluster's namespaces. All processes, mounts and interfaces disappear with the cluster's PID 1.
-: "${here:?}" "${cache:?}" "${work:?}" "${logs:?}" "${registry:?}" "${release:?}"
+: "${here:?}" "${cache:?}" "${work:?}" "${logs:?}" "${registry:?}"
 # shellcheck source=verification/kubernetes/cluster/confinement.bash
 . "$here/cluster/confinement.bash"
 
@@ -47,7 +47,7 @@ inside() {
   pid=$(cluster_pid) || fail "no cluster is running: start one with verification/kubernetes/run up"
   nsenter --target "$pid" --net --mount --pid env -C "$PWD" --unset={http_proxy,https_proxy,HTTP_PROXY,HTTPS_PROXY} \
     "KUBECONFIG=$work/kubeconfig" "KUBECACHEDIR=$work/kubectl" HELM_{CACHE,CONFIG,DATA}_HOME="$work/helm" \
-    "JANGADA_TEST_IMAGE=$registry/jangada" "JANGADA_TEST_RELEASE=$release" "JANGADA_TEST_RESULTS=$logs/results" "$@"
+    "JANGADA_TEST_IMAGE=$registry/jangada" "JANGADA_TEST_RESULTS=$logs/results" "$@"
 }
 
 stop_cluster() {

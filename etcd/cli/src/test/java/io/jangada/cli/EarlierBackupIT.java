@@ -19,9 +19,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Release 0.5.0 and this build take turns on one DEST, as after an upgrade and a rollback. */
+/** A release and this build take turns on one DEST, as after an upgrade and a rollback. */
 @Tag("thorough")
 @Tag("backups")
 class EarlierBackupIT {
@@ -33,10 +33,11 @@ class EarlierBackupIT {
         dest = folder.resolve("dest");
     }
 
-    @ParameterizedTest(name = "0.5.0 begins: {0}")
-    @ValueSource(booleans = {true, false})
-    void eachProgramContinuesAndRestoresTheChainOfTheOther(boolean earlierBegins) throws Exception {
-        Release earlier = Release.named("0.5.0");
+    @ParameterizedTest(name = "{0} begins: {1}")
+    @CsvSource({"0.5.0, true", "0.5.0, false", "0.6.0, true"})
+    void eachProgramContinuesAndRestoresTheChainOfTheOther(String name, boolean earlierBegins)
+            throws Exception {
+        Release earlier = Release.named(name);
         Release first = earlierBegins ? earlier : Release.THIS_BUILD;
         Release second = earlierBegins ? Release.THIS_BUILD : earlier;
         try (OneMember member = OneMember.jangada(folder)) {

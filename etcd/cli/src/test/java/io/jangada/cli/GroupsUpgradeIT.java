@@ -44,10 +44,20 @@ class GroupsUpgradeIT {
         }
     }
 
-    /** Each host leads a third of the groups. So if the peers of host 2 differ, leaders of both releases repair it. */
     @Test
     void mixedHostsServeBalanceRepairAndSleep() throws Exception {
-        Release earlier = Release.last();
+        repairAndRollBack(Release.last());
+    }
+
+    /** That release does not bind a repaired member to its new log. */
+    @Test
+    @Tag("older-upgrades")
+    void hostsMixWithTheLastReleaseWithoutBindings() throws Exception {
+        repairAndRollBack(Release.named("0.5.0"));
+    }
+
+    /* Each host leads a third of the groups. So if the peers of host 2 differ, leaders of both releases repair it. */
+    private void repairAndRollBack(Release earlier) throws Exception {
         startAll(earlier);
 
         // Old and new leaders repair a new host, which then rolls back.

@@ -40,6 +40,16 @@ class ReleasedBackupTest {
                         + expected("all").getHeader().getRevision() + ",");
     }
 
+    static List<String> releasesWithRetention() throws IOException {
+        return releases().stream().dropWhile(name -> !name.equals("0.6.0")).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithRetention")
+    void backupKeepsItsRetentionPeriod(String release) throws IOException {
+        assertThat(output("backup", "list", extract(release))).containsPattern("keeps: +7d");
+    }
+
     @ParameterizedTest
     @MethodSource("releases")
     void latestStateHasAllKeysLeasesAndUsers(String release) throws Exception {

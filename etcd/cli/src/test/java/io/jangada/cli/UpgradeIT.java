@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UpgradeIT {
     private static final List<String> FLAGS = List.of("--bcrypt-cost=4");
 
+    @Tag("gate")
     @Test
     void usersLeasesAndWatchersOutlastAnUpgradeAndTheWayBack(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
@@ -37,11 +38,22 @@ class UpgradeIT {
         upgradeAndGoBack(folder, Release.withVersion(3));
     }
 
-    /** During each repair, both peers run the same release. So the test knows the leader's release. */
     @Test
     void eachReleaseRepairsTheOtherAndARollbackKeepsTheRepair(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
-        Release earlier = Release.last();
+        repairAndRollBack(folder, Release.last());
+    }
+
+    /** That release does not bind a repaired member to its new log. */
+    @Test
+    @Tag("older-upgrades")
+    void repairsWorkBesideTheLastReleaseWithoutBindings(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+        repairAndRollBack(folder, Release.named("0.5.0"));
+    }
+
+    /* During each repair, both peers run the same release. So the test knows the leader's release. */
+    private static void repairAndRollBack(Path folder, Release earlier) throws Exception {
         MixedCluster.run(folder, earlier, List.of(DEFAULT, DEFAULT, DEFAULT), FLAGS, cluster -> {
             MemberProcess repaired = cluster.members().get(0);
             MemberProcess second = cluster.members().get(1);

@@ -24,6 +24,7 @@ import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.status.internal.Declaration;
 import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.status.internal.StateChecksums;
 import io.jangada.raftnode.wire.internal.FieldReader;
@@ -43,7 +44,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of each version, compared with those of its release: 11432c9b for version 1, and 3589b6a5 and 1b93f9d3 for version 2. */
+/** The bytes of each version, compared with those of its release: 11432c9b for version 1, and the later ones for version 2. */
 class ReleasedProtocolTest {
     private static final Bytes BODY = Bytes.utf8("body");
     private static final List<HostAddress> HOSTS = List.of(
@@ -62,6 +63,8 @@ class ReleasedProtocolTest {
     private static final StateChecksums COMPARISON = new StateChecksums(9, Map.of(1L, -7L, 2L, 8L),
             Set.of(3L));
     private static final AppliedState SNAPSHOT = new AppliedState(new EntryId(3, 9), MEMBERS);
+    private static final Declaration DECLARATION = new Declaration("plan", 2, List.of(1L, 3L),
+            List.of(3L), List.of(1L, 3L, 4L));
     private static final Set<Verb> VERBS = EnumSet.range(Verb.LIST, Verb.COMPARE);
 
     @Test
@@ -73,6 +76,7 @@ class ReleasedProtocolTest {
     void eachMessageOfTheSecondVersionKeepsItsFrame() throws IOException {
         assertFrames("3589b6a5", ofSecondVersion());
         assertFrames("1b93f9d3", addedToSecondVersion());
+        assertFrames("b4736f4c", ofDeclarations());
     }
 
     /* The frames pin how these bodies are written, but the codec of frames does not read them. */
@@ -91,6 +95,8 @@ class ReleasedProtocolTest {
                 .isEqualTo(COMPARISON);
         assertThat(AdminAnswers.snapshot(new FieldReader(AdminAnswers.encode(SNAPSHOT))))
                 .isEqualTo(SNAPSHOT);
+        assertThat(AdminAnswers.declaration(new FieldReader(AdminAnswers.encode(DECLARATION))))
+                .isEqualTo(DECLARATION);
     }
 
     @Test
@@ -174,6 +180,13 @@ class ReleasedProtocolTest {
                 new Placement(1, Placement.stampOf(HOSTS), HOSTS, Set.of(3L)),
                 new Outcome.Opened(7)));
         return samples;
+    }
+
+    /** The verbs that release b4736f4c has added without a new version. */
+    private static Map<String, ClientMessage> ofDeclarations() {
+        return Map.of("admin.PLAN_DECLARATION", request(call(Verb.PLAN_DECLARATION).operation()),
+                "admin.DECLARE_NEW", request(call(Verb.DECLARE_NEW).operation()),
+                "done.declaration", done(AdminAnswers.encode(DECLARATION)));
     }
 
     private static AdminCall call(Verb verb) {

@@ -97,7 +97,7 @@ class ChartProceduresIT {
     @Test
     void theLastReleaseIsUpgradedAndRolledBack() throws Exception {
         try (var release = release("released")) {
-            var earlier = new EarlierRelease(release);
+            var earlier = new EarlierRelease(EarlierRelease.lastName(), release);
             earlier.install();
             earlier.upgradeAndRollBack();
         }
@@ -106,7 +106,7 @@ class ChartProceduresIT {
     @Test
     void aSplitBrainIsReportedAndRepaired() throws Exception {
         try (var release = release("split")) {
-            var earlier = new EarlierRelease(release);
+            var earlier = new EarlierRelease("0.5.0", release);
             earlier.install();
             earlier.repairASplitBrain();
         }

@@ -92,7 +92,7 @@ final class Cluster implements AutoCloseable {
             assertThat(client.members(pod)).as("the members of %s", pod).isEqualTo(names);
             observer.write(pod);
             // A new member decides on its origin when it meets a peer. Members of 0.5.0 do not name theirs.
-            if (pods.size() > 1 && !wanted.tag().equals("released")) {
+            if (pods.size() > 1 && !wanted.tag().equals("0.5.0")) {
                 assertThat(observer.readOrigin(pod)).as("%s names its origin", pod).isTrue();
             }
         }

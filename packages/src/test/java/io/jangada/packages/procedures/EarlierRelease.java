@@ -3,21 +3,39 @@ package io.jangada.packages.procedures;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 
-/** Procedures that begin with the chart and image of the last release. */
-record EarlierRelease(Release release, Terminal terminal, Cluster cluster) {
-    EarlierRelease(Release release) {
-        this(release, release.terminal(), release.cluster());
+/** Procedures that begin with the chart and image of the release {@code name}, such as 0.5.0. */
+record EarlierRelease(String name, Release release, Terminal terminal, Cluster cluster) {
+
+    private static final Path ROOT = Path.of("..").toAbsolutePath();
+
+    EarlierRelease(String name, Release release) {
+        this(name, release, release.terminal(), release.cluster());
+    }
+
+    static String lastName() throws IOException {
+        return listed().getLast().getLast();
+    }
+
+    /** The words of each line: the commit comes first, and the name last. */
+    private static List<List<String>> listed() throws IOException {
+        return Files.readAllLines(ROOT.resolve("config/releases.txt")).stream()
+                .map(line -> List.of(line.split(" ", -1))).toList();
     }
 
     void install() throws Exception {
+        String commit = listed().stream().filter(words -> words.getLast().equals(name)).findFirst()
+                .orElseThrow().getFirst();
         terminal.run("git -C '%s' archive --format=tgz %s:packages/helm >released.tgz"
-                .formatted(Path.of("..").toAbsolutePath(), Nodes.releasedCommit()));
+                .formatted(ROOT, commit));
         terminal.run(
-                "helm install jangada released.tgz --values values.yaml --set image.tag=released");
-        cluster.check(new Wanted(3, "released"));
+                "helm install jangada released.tgz --values values.yaml --set image.tag=" + name);
+        cluster.check(new Wanted(3, name));
     }
 
     void upgradeAndRollBack() throws Exception {
@@ -27,10 +45,10 @@ record EarlierRelease(Release release, Terminal terminal, Cluster cluster) {
 
         cluster.requireReady(2);
         terminal.run("helm rollback jangada --timeout 15m");
-        release.verify("roll back to the last release's chart and image", 3, "released");
+        release.verify("roll back to the last release's chart and image", 3, name);
     }
 
-    /** The earlier chart accepts a flag that makes each pod a cluster of its own. The operator keeps the cluster of pod 1. */
+    /** The chart of 0.5.0 accepts a flag that makes each pod a cluster of its own. The operator keeps the cluster of pod 1. */
     void repairASplitBrain() throws Exception {
         cluster.ignore(Set.of("jangada-0", "jangada-2"));
         terminal.run(
@@ -47,7 +65,7 @@ record EarlierRelease(Release release, Terminal terminal, Cluster cluster) {
         terminal.run("kubectl delete pvc data-jangada-0 data-jangada-2");
         cluster.ignore(Set.of());
         release.install("");
-        release.verify("repair a split brain that the last release's chart made", 3, "a");
+        release.verify("repair a split brain that the chart of 0.5.0 made", 3, "a");
     }
 
     private void checkThatAnObserverNotices() {

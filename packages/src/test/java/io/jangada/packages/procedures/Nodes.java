@@ -8,7 +8,7 @@ import java.nio.file.StandardOpenOption;
 
 /** The settings that {@code verification/kubernetes/run} passes to the tests. */
 final class Nodes {
-    /** Names the image's repository. The tags a, b and c have this build; the tag "released" has the last release. */
+    /** Names the image's repository. The tags a, b and c have this build; the image of a release has its name as the tag. */
     static final String IMAGE_VARIABLE = "JANGADA_TEST_IMAGE";
     static final String MISSING = "needs verification/kubernetes/run";
     /** Pods reach the tests at this address. */
@@ -18,10 +18,6 @@ final class Nodes {
 
     static String image() {
         return System.getenv(IMAGE_VARIABLE);
-    }
-
-    static String releasedCommit() {
-        return System.getenv("JANGADA_TEST_RELEASE");
     }
 
     /** Adds a procedure that passed to the command's summary. */

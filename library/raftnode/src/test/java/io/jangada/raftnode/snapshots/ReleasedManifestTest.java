@@ -9,6 +9,7 @@ import io.jangada.raftnode.AppliedState;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Version 1 of a manifest. Release 11432c9b has encoded these bytes, so they never change. */
@@ -28,9 +29,27 @@ class ReleasedManifestTest {
         assertThat(Manifest.decode(HexFormat.of().parseHex(RELEASED), false)).isEqualTo(MANIFEST);
     }
 
+    /** Release 0.6.0 has added the hard links and the closed files, and has encoded these bytes. */
+    @Test
+    void aTreeKeepsItsBytes() throws IOException {
+        String released = "000000a85e402d3800000002fffffffffffffff900000000000000050000003900000000000000020000000000000009"
+                + "000000020000000000000001000000000000000200000001000000000000000300000000000000000000000003000673"
+                + "746174652f000000000000000000000000000773746174652f61000000000000001000000003000773746174652f6200"
+                + "000000000000100000000300000001000000020000000102";
+        var table = new Manifest.Item("state/a", 16, 3);
+        var tree = new Manifest(-7, 5, MANIFEST.at(),
+                List.of(new Manifest.Item("state/", 0, 0), table, table.linkedAs("state/b")), true,
+                Set.of("state/a"));
+
+        assertThat(HexFormat.of().formatHex(tree.encode().toByteArray())).isEqualTo(released);
+        assertThat(Manifest.decode(HexFormat.of().parseHex(released), true)).isEqualTo(tree);
+    }
+
     @Test
     void anOfferOfFilesKeepsItsMarks() {
         assertThat(Manifest.OFFERED.toUtf8()).isEqualTo("files 1");
+        assertThat(Manifest.TREE_OFFERED.toUtf8()).isEqualTo("files 2");
+        assertThat(Manifest.LINKS_OFFERED.toUtf8()).isEqualTo("files 3");
         assertThat(Manifest.PROBE_BYTES).isOne();
     }
 }

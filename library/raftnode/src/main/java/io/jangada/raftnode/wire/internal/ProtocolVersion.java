@@ -16,7 +16,7 @@ public enum ProtocolVersion {
     V4,
     /** Release 1b93f9d3. */
     V5,
-    /** The release after 1b93f9d3. */
+    /** Release b4736f4c. */
     V6;
 
     /** The version of this release. */

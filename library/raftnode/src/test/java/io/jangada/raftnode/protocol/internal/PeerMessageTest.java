@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The bytes of each message, compared with those of the releases; and bytes that are no message. */
@@ -43,6 +44,8 @@ class PeerMessageTest {
     private static final Map<String, Bytes> V4 = released("3589b6a5");
     /** Only the kinds and fields that version 5 has added. */
     private static final Map<String, Bytes> V5 = released("1b93f9d3");
+    /** Only the kinds and fields that version 6 has added. */
+    private static final Map<String, Bytes> V6 = released("b4736f4c");
 
     private static final Report REPORT = new Report(new Run(3, -9), new Run(2, 11), new Run(5, 1),
             new GroupSet(Set.of(4L, 7L), true),
@@ -148,6 +151,32 @@ class PeerMessageTest {
     }
 
     @Test
+    void messagesOfTheSixthVersionHaveTheBytesOfTheirRelease() {
+        assertThat(ofSixthVersion()).containsOnlyKeys(V6.keySet())
+                .allSatisfy((name, message) -> assertEncoding(message, sample(V6, name)));
+    }
+
+    private static Map<String, PeerMessage> ofSixthVersion() {
+        Map<String, PeerMessage> samples = new TreeMap<>();
+        samples.put("introduction", new Introduction(BOUND, ADDRESSES, 3, GroupSet.NONE, 0,
+                Skips.NONE, true, true, true, Stalls.NONE, true, 6));
+        samples.put("reportPage", new ReportPage(9, 2, true, BOUND, Set.of(-1L)));
+        samples.put("recoveryAnswer", new RecoveryAnswer(new Run(3, 9), true, Map.of(), Set.of(),
+                Set.of(), Map.of(), Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)),
+                new Run(4, -2)));
+        samples.put("historyWanted", new PeerMessage.HistoryWanted(-5, 7, 2, List.of(4L, 3L)));
+        samples.put("declaredNew",
+                new PeerMessage.DeclaredNew(-5, 7, new EntryId(1, 2), new Run(3, -9)));
+        for (String verb : List.of("ADD_LEARNER", "UPDATE")) {
+            samples.put("changeWanted." + verb,
+                    new PeerMessage.ChangeWanted(-5, 7, new ChangeRequest(
+                            ChangeRequest.Verb.valueOf(verb), 0, 4, ADDRESSES, Duration.ZERO,
+                            Bytes.utf8("rack"))));
+        }
+        return samples;
+    }
+
+    @Test
     void senderOfAnAnswerFollowsTheBytesOfEarlierReleases() {
         RecoveryAnswer old = RECOVERY_ANSWER;
         assertEncoding(
@@ -239,6 +268,9 @@ class PeerMessageTest {
             assertThat(tags(V4).contains(kind.tag()) || tags(V5).contains(kind.tag()))
                     .as("%s in V5", kind.type())
                     .isEqualTo(kind.since().compareTo(ProtocolVersion.V5) <= 0);
+            assertThat(Stream.of(V4, V5, V6).anyMatch(added -> tags(added).contains(kind.tag())))
+                    .as("%s in V6", kind.type())
+                    .isEqualTo(kind.since().compareTo(ProtocolVersion.V6) <= 0);
         }
         assertThat(tags(V1)).filteredOn(tag -> !tags(V2).contains(tag))
                 .hasSameElementsAs(RETIRED_AFTER_V1).isSubsetOf(PeerMessage.Tags.RETIRED);

@@ -1,0 +1,26 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.wal.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Version 1 of the file with a founder's first state. Release 0.6.0 has written these bytes, so they never change. */
+class ReleasedFirstStateTest {
+    private static final String RELEASED = "4a4653010000000000000007000000034bf5122f344554c53980ef1e";
+    private static final long TERM = 1_750_000_000_002L;
+
+    @Test
+    void readsTheReleasedFile(@TempDir Path root) throws IOException {
+        Files.write(root.resolve("first-state"), HexFormat.of().parseHex(RELEASED));
+        var sets = new FileSets(new FileDisk(), root, 8, 7, Runnable::run, 1, null);
+
+        assertThat(new FirstStateFile(sets).read(TERM)).hasValue(0x4bf5122f344554c5L);
+    }
+}
