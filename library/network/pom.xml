@@ -12,8 +12,7 @@
   <name>Jangada network</name>
   <description>Peers: streams, frames and the message codec</description>
   <properties>
-    <!-- Without the second compiler, a TLS handshake of the JDK takes seconds. -->
-    <test.jvm>${test.jvm.optimized}</test.jvm>
+    <test.jvm>${test.jvm.computing}</test.jvm>
   </properties>
   <dependencies>
     <dependency>

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ class BoltMemoryTest {
     private static final int VALUE_BYTES = 200;
     private static final int HELD_BYTES_MAX = 96 << 10;
 
+    @Tag("slow")
     @Test
     void theWriterHoldsFewRowsInMemory(@TempDir Path folder) throws IOException {
         byte[] value = new byte[VALUE_BYTES];

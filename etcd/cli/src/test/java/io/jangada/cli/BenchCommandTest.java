@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code jangada bench} with a real member. The member's revision tells how many writes a run has made. */
+@Tag("slow")
 class BenchCommandTest {
     private static final int RUNS_MAX = 20;
 

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 class GlobalFlagsTest {
+    private static final CommandLine COMMANDS = Main.commandLine();
+
     @ParameterizedTest
     @CsvSource({
         "--endpoints=a get k,                get --endpoints=a k",
@@ -44,13 +47,13 @@ class GlobalFlagsTest {
         "m li,                               m li",
         "--endpoints,                        --endpoints"})
     void globalFlagsAreMovedBehindTheCommand(String given, String moved) {
-        assertThat(GlobalFlags.afterCommand(given.split(" "), Main.commandLine()))
+        assertThat(GlobalFlags.afterCommand(given.split(" "), COMMANDS))
                 .containsExactly(moved.split(" "));
     }
 
     @Test
     void valueWithTheNameOfACommandIsNotTheCommand() {
-        assertThat(GlobalFlags.afterCommand(new String[]{"get", "put"}, Main.commandLine()))
+        assertThat(GlobalFlags.afterCommand(new String[]{"get", "put"}, COMMANDS))
                 .containsExactly("get", "put");
     }
 }

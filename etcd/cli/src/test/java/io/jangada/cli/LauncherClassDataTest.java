@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts give the JVM only recorded classes that are whole, and that the same JDK has recorded. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
+@Tag("slow")
 class LauncherClassDataTest {
     private final Launcher launcher;
 

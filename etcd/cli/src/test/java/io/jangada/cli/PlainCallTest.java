@@ -29,6 +29,7 @@ class PlainCallTest {
             "ETCDCTL_HEX", "ETCDCTL_MAX_RECV_BYTES", "ETCDCTL_WRITE_OUT", "JANGADA_LIMIT",
             "ETCDCTL_PREFIX");
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"get", "put", "endpoint health"})
     void everyFlagIsPlainAndMeansWhatItMeansForPicocli(String command) {

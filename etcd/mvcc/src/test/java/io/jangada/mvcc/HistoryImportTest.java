@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class HistoryImportTest {
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aCopyIsReadAndGoesOnAsTheOriginal(long seed) throws IOException {

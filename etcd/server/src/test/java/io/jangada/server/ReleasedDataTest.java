@@ -47,6 +47,7 @@ class ReleasedDataTest {
     private static final long LEASE_TTL_SECONDS = 86_400;
     private static final List<String> READERS = List.of("first", "second", "third");
 
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource(RELEASES)
     void everyMemberHasAllKeys(ReleasedData release,

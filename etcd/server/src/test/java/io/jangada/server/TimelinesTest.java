@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ class TimelinesTest {
         return trace.steps().stream().map(Trace.Step::name).toList();
     }
 
+    @Tag("slow")
     @Test
     void eachStepOfAPutAndOfAGetIsThereWhoeverLeads(@TempDir Path folder) throws Exception {
         try (ThreeMembers members = new ThreeMembers(folder)) {

@@ -15,12 +15,14 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log says whether a group has sessions, whatever wraps them: ADR 33. Each test follows the advice that it gets. */
+@Tag("slow")
 class AgreedSessionsTest {
     private static final SessionLimits MANY = SessionLimits.DEFAULT;
     private static final Bytes PLAIN = SessionStateMachine.plain(Bytes.utf8("a"));

@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An embedder's mistake fails in the call that makes it, and does not affect the host's other
  * groups.
  */
+@Tag("slow")
 class CallersMistakesTest {
     private static final List<Member> ALONE = List.of(new Member(1, List.of()));
 

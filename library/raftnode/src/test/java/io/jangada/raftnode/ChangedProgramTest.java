@@ -11,11 +11,13 @@ import io.jangada.raftnode.sessions.SessionSetup;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program restarts with other options than before, with its state in memory or on disk: ADR 28. */
+@Tag("slow")
 class ChangedProgramTest {
     private static final SessionLimits ONE = SessionLimits.DEFAULT.withCountMax(1);
     private static final SessionResult<Integer> EXPIRED = new SessionResult.Expired<>(false);

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +78,7 @@ class CloseTest {
                 .filteredOn(ProposalResult.Unknown.class::isInstance).isEmpty();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 600})
     void successorThatClosesTooDoesNotHandTheGroupBack(int groupCount) throws IOException {

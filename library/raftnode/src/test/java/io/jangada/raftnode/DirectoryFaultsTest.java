@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The save of a {@link DirectoryState} fails, is damaged, or meets a crash. */
+@Tag("slow")
 class DirectoryFaultsTest {
     /** {@code -Djangada.scale=full} tries each step. */
     private static final int STRIDE = "full".equals(System.getProperty("jangada.scale")) ? 1 : 6;

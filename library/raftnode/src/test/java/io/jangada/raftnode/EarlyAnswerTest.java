@@ -7,6 +7,7 @@ import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A member restarts on another directory, and answers its peers before they have its first report. Over TCP, an answer returns on the
  * peer's connection, while a report waits for the member's own.
  */
+@Tag("slow")
 class EarlyAnswerTest {
     private final Hosts hosts = new Hosts(3);
     private final Cluster cluster = hosts.cluster;

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class FirstStateTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void staleFounderIsReportedUntilTheAdviceHasReplacedItsData() throws IOException {
         try (var group = found("a", "a", "stale")) {

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a host with many groups logs and counts. */
+@Tag("slow")
 class HostOverviewTest {
     private final Fleet fleet = new Fleet(25, group -> List.of(1L));
 

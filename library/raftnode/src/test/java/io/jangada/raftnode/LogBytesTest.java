@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log in memory is bounded in bytes, whatever the size of an entry. */
+@Tag("slow")
 final class LogBytesTest {
     private static final long LOG_BYTES_MAX = 1 << 20;
     private static final String LARGE = "x".repeat(10_000);

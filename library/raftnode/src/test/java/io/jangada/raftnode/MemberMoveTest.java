@@ -12,6 +12,7 @@ import io.jangada.raft.model.EntryId;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +79,7 @@ class MemberMoveTest {
     }
 
     /** The moving leader hands over and continues, while its successor repeats the call some tasks later. */
+    @Tag("slow")
     @Test
     void moveThatOverlapsItsRepetitionEndsWell() throws IOException {
         for (int delay = 0; delay < 120; delay += 7) {

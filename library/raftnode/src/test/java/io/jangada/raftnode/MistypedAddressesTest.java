@@ -13,11 +13,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An address that works stays, on a network that locates members. Group 1 runs on the hosts 1 to 3, and group 2 on 1, 2 and 4. */
+@Tag("slow")
 class MistypedAddressesTest {
     private static final Member OTHER = Member.of(4, "other:4");
 

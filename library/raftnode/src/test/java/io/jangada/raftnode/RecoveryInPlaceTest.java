@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group goes on after the loss of its majority, on the same hosts: ADR 30. */
+@Tag("slow")
 class RecoveryInPlaceTest {
     @Test
     void survivorReportsItsLossAndTheOldMajorityIsFenced() throws IOException {
@@ -56,7 +57,6 @@ class RecoveryInPlaceTest {
         program.assertAllHave("kept", "new");
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void crashAtAnyStepLosesNothing(boolean isOnDisk) throws IOException {

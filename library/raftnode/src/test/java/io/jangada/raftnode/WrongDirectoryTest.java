@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Some of {@link ThreeVoters} start before their volumes are mounted. */
+@Tag("slow")
 class WrongDirectoryTest {
     private final ThreeVoters voters = new ThreeVoters();
     private final Hosts hosts = voters.hosts;

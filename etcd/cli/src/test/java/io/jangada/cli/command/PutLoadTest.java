@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PutLoadTest {
@@ -60,6 +61,7 @@ class PutLoadTest {
     }
 
     /** A client without a connection or without a token must report that as an error. */
+    @Tag("slow")
     @Test
     void clientWithoutConnectionOrTokenCountsAsAnError() throws Exception {
         Server member = NettyServerBuilder

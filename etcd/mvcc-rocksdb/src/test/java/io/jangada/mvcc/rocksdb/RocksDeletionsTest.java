@@ -10,6 +10,7 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.WriteTxn;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ class RocksDeletionsTest {
     private static final int KEYS = 3_000;
     private static final int KEY_BYTES = 1_000;
 
+    @Tag("slow")
     @Test
     void leaveNothingBehindACompaction(@TempDir Path directory) throws InterruptedException {
         RocksBackend backend = RocksBackend.open(directory, RocksLimits.DEFAULT);

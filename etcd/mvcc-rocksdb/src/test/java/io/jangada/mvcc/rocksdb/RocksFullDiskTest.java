@@ -96,6 +96,7 @@ final class RocksFullDiskTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void closingEndsAWriteThatWaitsForRoom() throws Exception {
         CompletableFuture<Void> writing;

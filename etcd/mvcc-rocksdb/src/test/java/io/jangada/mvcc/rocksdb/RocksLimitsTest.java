@@ -30,6 +30,7 @@ final class RocksLimitsTest {
     @TempDir
     private Path folder;
 
+    @Tag("slow")
     @Test
     void writesBeyondTheirBuffersAreFlushed() throws IOException {
         Path directory = folder.resolve("db");

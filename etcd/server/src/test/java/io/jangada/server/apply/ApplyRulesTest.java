@@ -208,6 +208,7 @@ class ApplyRulesTest {
     }
 
     /** Their keys and values are short, but a member that replays its log gets many such entries at once. */
+    @Tag("slow")
     @Test
     void batchEndsWhenItHasManyPuts() {
         TxnRequest.Builder txn = TxnRequest.newBuilder();

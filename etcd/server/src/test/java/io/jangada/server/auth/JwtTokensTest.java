@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests JSON web tokens, with keys made for the test, in virtual time. */
+@Tag("slow")
 final class JwtTokensTest {
     private static final Duration TTL = Duration.ofMinutes(5);
     /** Key pairs that all tests share, because a new JVM needs seconds to create one. */
@@ -80,7 +81,6 @@ final class JwtTokensTest {
         assertThat(checks.resolve(token, 9)).isEqualTo(known("u", 7));
     }
 
-    @Tag("slow")
     @Test
     void tokenSignedByAnotherKeyIsUnknown() throws Exception {
         String other = open("RS256", pair("RSA")).give("u", 7).orElseThrow();

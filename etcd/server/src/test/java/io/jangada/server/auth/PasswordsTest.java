@@ -83,6 +83,7 @@ final class PasswordsTest {
         assertThat(checking.get(1, TimeUnit.MINUTES)).isTrue();
     }
 
+    @Tag("slow")
     @Test
     void wrongPasswordsForOneUserAreSlowedDown() throws Exception {
         String hash = hash("secret");

@@ -22,10 +22,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A deletion is too large for the keys that its member knows when it arrives. In virtual time. */
 class LaggingAdmissionTest {
+    @Tag("slow")
     @Test
     void deletionIsAdmittedIfItFitsOnceTheMemberHasCaughtUp() throws Exception {
         OneVoter one = new OneVoter(Applier.VERSION, new ApplyObserver() {});

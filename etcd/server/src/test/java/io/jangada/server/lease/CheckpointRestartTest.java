@@ -13,6 +13,7 @@ import io.jangada.server.OneMember;
 import io.jangada.server.config.ServerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CheckpointRestartTest {
     private static final long LEASE = 7;
 
+    @Tag("slow")
     @Test
     void restartDoesNotGiveALeaseItsFullTimeAgain(@TempDir Path folder) throws Exception {
         try (OneMember member = OneMember.start(OneMember.config(folder).build(),

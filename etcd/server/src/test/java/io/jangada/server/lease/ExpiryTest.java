@@ -12,6 +12,7 @@ import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.apply.Applier;
 import java.time.Duration;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ class ExpiryTest {
         return AppliedLog.count(cluster.member(2).store());
     }
 
+    @Tag("slow")
     @Test
     void writeWaitsForOneRoundOfAMassExpiry() {
         cluster.moveLeaderTo(2);

@@ -18,6 +18,7 @@ import java.time.InstantSource;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A link to a peer that is known by a name. */
@@ -98,6 +99,7 @@ class DialerTest {
      * The peer's answer may have been lost. So the member tries again before the time limit for a
      * slow peer has passed.
      */
+    @Tag("slow")
     @Test
     void aHandshakeWithoutAnAnswerIsBegunAnewSoon() throws Exception {
         addresses = new String[]{"127.0.0.1"};
@@ -162,6 +164,7 @@ class DialerTest {
         assertThat(Patience.afterBreak(9_999, 0, times)).isEqualTo(Patience.full(times));
     }
 
+    @Tag("slow")
     @Test
     void aHandshakeThatHangsAfterABreakIsGivenUpSooner() throws Exception {
         addresses = new String[]{"127.0.0.1"};

@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -104,6 +105,7 @@ class ChangesTest {
         public void halfClose() {}
     }
 
+    @Tag("slow")
     @Test
     void aFullFileEndsTheWatchAndKeepsItsEvents(@TempDir Path folder) {
         try (Changes changes = new Changes("source", 0, folder, 2_000, clock)) {
@@ -120,6 +122,7 @@ class ChangesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void nothingAfterAGapIsHandedOut(@TempDir Path folder) {
         try (Changes changes = new Changes("source", 4, folder, Changes.SPOOL_BYTES_MAX, clock)) {

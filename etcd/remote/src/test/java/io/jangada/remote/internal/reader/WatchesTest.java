@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ class WatchesTest {
         assertThat(watches.received()).isLessThan(3);
     }
 
+    @Tag("slow")
     @Test
     void unreadWatchesFillTheBuffer() {
         member.watch = (request, out) -> out.onNext(events(request.getStartRevision()).build());

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -45,6 +46,7 @@ final class DirectoryMoveTest {
     }
 
     /** The directory may be a mount point, or belong to a lower layer of an overlay. */
+    @Tag("slow")
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the fsync of a directory")
     void directoryThatCannotBeRenamedIsCopiedAndEmptiedWhateverFails(@TempDir Path work)

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ForcedClusterTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how a restore makes its files, and what it does with those of an interrupted one. */
+@Tag("slow")
 class RestoreFilesTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
