@@ -68,6 +68,10 @@
     <release.skip>false</release.skip>
     <jacoco.args/>
     <skipTests>false</skipTests>
+    <!-- The programs' archives take half a minute, and only thorough tests use them. -->
+    <assembly.skipAssembly>true</assembly.skipAssembly>
+    <!-- For the modules whose tests check only our tools, rules and manual. The profiles slow and thorough run them. -->
+    <tools.test.skip>true</tools.test.skip>
     <!-- Ends a test that hangs, and means nothing else: no test says how fast a machine is. A test may have to build a release first. -->
     <test.limit>20 m</test.limit>
     <!-- For Surefire and Failsafe. The profiles slow and thorough run the tests that are left out here. -->
@@ -499,14 +503,14 @@
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
+        <configuration>
+          <version>[21,)</version>
+        </configuration>
         <executions>
           <execution>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
-            <configuration>
-              <version>[21,)</version>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -539,6 +543,11 @@
         <configuration>
           <lineEndings>UNIX</lineEndings>
           <java>
+            <includes>
+              <include>src/main/java/**/*.java</include>
+              <include>src/test/java/**/*.java</include>
+              <include>config/**/*.java</include>
+            </includes>
             <eclipse>
               <version>4.33</version>
               <file>${root.dir}/config/eclipse-format.properties</file>
@@ -583,8 +592,8 @@
             </configuration>
           </execution>
         </executions>
-        <!-- On a JDK 21 or later, Maven compiles all modules in its own JVM, which warms up only once. On an older one, it starts a
-             compiler for each. -->
+        <!-- On a JDK 21 or later, Maven compiles all modules in its own JVM, which warms up only once. For an older one, see the
+             profile shared-javac. -->
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -685,6 +694,88 @@
         </plugins>
       </build>
     </profile>
+    <!-- On such a JDK, Maven would start and warm up a new compiler for the sources and the tests of each module. -->
+    <profile>
+      <id>shared-javac</id>
+      <activation>
+        <jdk>[17,21)</jdk>
+        <os>
+          <family>unix</family>
+        </os>
+      </activation>
+      <properties>
+        <maven.compiler.fork>true</maven.compiler.fork>
+        <maven.compiler.executable>${root.dir}/config/shared-javac/javac</maven.compiler.executable>
+      </properties>
+      <build>
+        <plugins>
+          <!-- The modules select their JDK after they compile. Otherwise each compilation would warn that it ignores that choice.
+               Maven still warns that it cannot read a module's name, until the execution module-descriptor has run. -->
+          <plugin>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>process-test-classes</phase>
+              </execution>
+              <execution>
+                <id>shared-javac</id>
+                <inherited>false</inherited>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shared-javac</id>
+                <inherited>false</inherited>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <async>true</async>
+                  <executable>java</executable>
+                  <arguments>
+                    <argument>-XX:VMOptionsFile=${root.dir}/.mvn/jvm.config</argument>
+                    <argument>${root.dir}/config/shared-javac/SharedJavac.java</argument>
+                    <argument>${root.dir}/target/shared-javac</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
+                <id>await-shared-javac</id>
+                <inherited>false</inherited>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.compiler.executable}</executable>
+                  <commandlineArgs>--await</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Without tests, the archives are the purpose of the build. -->
+    <profile>
+      <id>archives</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <assembly.skipAssembly>false</assembly.skipAssembly>
+      </properties>
+    </profile>
     <!-- For ./jangada. With its own directory, other builds do not replace the jars of a running demo. -->
     <profile>
       <id>quick</id>
@@ -702,6 +793,7 @@
       </activation>
       <properties>
         <excludedGroups>thorough</excludedGroups>
+        <tools.test.skip>false</tools.test.skip>
       </properties>
     </profile>
     <!-- The tests that take too long for every build: those with the tag thorough, and no others. -->
@@ -710,9 +802,50 @@
       <properties>
         <groups>thorough</groups>
         <excludedGroups/>
+        <tools.test.skip>false</tools.test.skip>
+        <assembly.skipAssembly>false</assembly.skipAssembly>
         <forkCount>1C</forkCount>
         <test.jvm.computing>${test.jvm.optimized}</test.jvm.computing>
       </properties>
+    </profile>
+    <!-- For .ci/run: the short tests, and the few thorough ones that also have the tag gate. -->
+    <profile>
+      <id>gate</id>
+      <properties>
+        <excludedGroups>thorough &amp; !gate</excludedGroups>
+        <tools.test.skip>false</tools.test.skip>
+      </properties>
+    </profile>
+    <!-- With -Dstopwatch.file=FILE, each test class adds its times to that file. -->
+    <profile>
+      <id>stopwatch</id>
+      <activation>
+        <property>
+          <name>stopwatch.file</name>
+        </property>
+      </activation>
+      <modules>
+        <module>verification/stopwatch</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>timed-tests</id>
+      <activation>
+        <property>
+          <name>stopwatch.file</name>
+        </property>
+        <file>
+          <exists>src/test</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.jangada</groupId>
+          <artifactId>jangada-stopwatch</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
     <!-- These runs give figures, so the clients must be fast. -->
     <profile>
@@ -747,6 +880,9 @@
       <modules>
         <module>packages</module>
       </modules>
+      <properties>
+        <assembly.skipAssembly>false</assembly.skipAssembly>
+      </properties>
     </profile>
     <!-- What Maven Central asks for: RELEASING.md. -->
     <profile>

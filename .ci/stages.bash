@@ -1,23 +1,24 @@
-# shellcheck shell=bash disable=SC2154 # .ci/run sets left_out.
-# Runs the stages of the gate, and ends the run with their seconds, also after a failure.
+# shellcheck shell=bash
+# Runs the stages of .ci/run, and ends the run with their times, also after a failure.
 
 output=target/gate/output
-stage_lines=()
+# The module stopwatch adds a line for each test class: elapsed seconds, CPU seconds, name.
+class_times=$PWD/target/gate/classes.tsv
+stage_times=target/gate/stages.tsv
 
 begin_stages() {
   mkdir -p "${output%/*}"
-  : >"$output"
+  tee "$output" "$class_times" "$stage_times" </dev/null
   trap summarize EXIT
 }
 
-# stage NAME COMMAND... ends the run if the command fails.
+# stage NAME COMMAND... returns 1 if the command fails.
 stage() {
-  local begun=$SECONDS status=0 verdict=
-  echo "run: stage: $1"
-  "${@:2}" 2>&1 | tee -a "$output" || status=$?
-  [ "$status" -eq 0 ] || verdict=": FAILED"
-  stage_lines+=("$(printf '%7d  %s%s' $((SECONDS - begun)) "$1" "$verdict")")
-  [ "$status" -eq 0 ] || exit 1
+  local TIMEFORMAT='%R %U %S' verdict='' times=${output%/*}/times
+  echo "run: stage: $1" | tee -a "$output"
+  { time "${@:2}" 2>&1 | tee -a "$output" || verdict=": FAILED"; } 2>"$times"
+  tr , . <"$times" | LC_ALL=C awk -v name="$1$verdict" 'END { print $1 "\t" $2 + $3 "\t" name }' >>"$stage_times"
+  [ -z "$verdict" ]
 }
 
 # Runs Maven on a JDK 21 or later, where it need not start a compiler for each module. If it fails, prints the causes, and the last lines
@@ -35,23 +36,17 @@ maven() {
   return 1
 }
 
-# Reads the line that Surefire and Failsafe print for each class. A class with short and thorough tests has two, which add up.
-slowest_classes() {
-  sed -nE 's/^\[[A-Z]+\] Tests run: .* Time elapsed: ([0-9.,]+) s.* -- in (.*)/\1 \2/p' "$output" | tr -d , |
-    LC_ALL=C awk '{ seconds[$2] += $1 } END { for (class in seconds) printf "%7.0f  %s\n", seconds[class], class }' |
-    sort -rn | sed -n 1,20p
+# print_times CPUS reads lines of elapsed seconds, CPU seconds and a name. It adds the seconds that remain if the work had that many CPUs.
+print_times() {
+  LC_ALL=C awk -F '\t' -v cpus="$1" '{ waiting = $1 - $2 / cpus; printf "%7.0f %7.0f %7.0f  %s\n", $1, $2, (waiting > 0 ? waiting : 0), $3 }'
 }
 
 summarize() {
-  local line
-  echo
-  echo "seconds  the slowest test classes; several run at a time"
-  slowest_classes
-  echo
-  echo "seconds  stage"
-  printf '%s\n' "${stage_lines[@]}"
-  printf '%7d  in all\n' "$SECONDS"
-  for line in "${left_out[@]}"; do
-    echo "left out $line"
-  done
+  if [ -s "$class_times" ]; then
+    printf '\nelapsed     CPU waiting  the slowest test classes, in seconds; %s has all\n' "${class_times#"$PWD"/}"
+    LC_ALL=C sort -rn "$class_times" | sed -n 1,20p | print_times 1
+  fi
+  printf '\nelapsed     CPU waiting  stage\n'
+  LC_ALL=C awk -F '\t' '{ print; elapsed += $1; cpu += $2 } END { print elapsed "\t" cpu "\tin all" }' "$stage_times" |
+    print_times "$(getconf _NPROCESSORS_ONLN)"
 }

@@ -22,6 +22,7 @@
     <!-- How to create the image's AOT caches: full, quick or none. -->
     <image.training>full</image.training>
     <jib.skip>false</jib.skip>
+    <runtime.skip>false</runtime.skip>
     <image.untrained>${project.build.directory}/training.tar</image.untrained>
     <!-- The publisher sets this. The domain "invalid" is reserved for addresses that do not exist (RFC 2606). -->
     <release.maintainer>The Jangada Authors &lt;nobody@jangada.invalid&gt;</release.maintainer>
@@ -118,6 +119,7 @@
               <goal>single</goal>
             </goals>
             <configuration>
+              <skipAssembly>${runtime.skip}</skipAssembly>
               <finalName>${package.name}-linux-${architecture}</finalName>
               <descriptors>
                 <descriptor>src/main/assembly/with-runtime.xml</descriptor>
@@ -428,6 +430,16 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <!-- The gate tests only the chart. -->
+    <profile>
+      <id>gate</id>
+      <properties>
+        <exec.skip>true</exec.skip>
+        <runtime.skip>true</runtime.skip>
+        <jdeb.skip>true</jdeb.skip>
+        <jib.skip>true</jib.skip>
+      </properties>
     </profile>
     <!-- Tests need no registry: they lay the image over the machine's own files. -->
     <profile>

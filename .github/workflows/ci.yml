@@ -5,7 +5,10 @@ on:
   push:
     branches: [main]
   pull_request:
-  workflow_dispatch: # A manual run includes all suites.
+  # The nightly run and a manual run include all suites.
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -33,7 +36,7 @@ jobs:
 
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 240
     container:
       image: debian:12 # .ci/tools needs Debian and root.
       # The tests mount file systems, create network namespaces, attach strace and start Chromium.
@@ -58,4 +61,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # .ci/tools installs some programs from conda-forge.
         with:
           init-shell: none
-      - run: .ci/run ${{ github.event_name == 'workflow_dispatch' && '--all' || '' }}
+      - run: .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--all' || '' }}

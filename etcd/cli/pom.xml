@@ -18,8 +18,6 @@
     <it.forkCount>1.5C</it.forkCount>
     <!-- Recording takes longer than the few short tests would gain. -->
     <train.skip>true</train.skip>
-    <!-- Only archives and packages need the licences. -->
-    <assembly.skipAssembly>false</assembly.skipAssembly>
     <!-- The S3 client, and the libraries that only it needs. -->
     <s3.groups>software.amazon,org.apache.httpcomponents,org.reactivestreams</s3.groups>
   </properties>
@@ -203,7 +201,7 @@
               </fileMappers>
             </configuration>
           </execution>
-          <!-- Most jars lack the text of their licence. This library has the texts of the SPDX list. -->
+          <!-- Most jars lack the text of their licence. This library has the texts of the SPDX list. Only archives and packages need them. -->
           <execution>
             <id>licence-texts</id>
             <phase>package</phase>
@@ -333,6 +331,12 @@
       <id>thorough</id>
       <properties>
         <it.forkCount>1C</it.forkCount>
+        <train.skip>${skipTests}</train.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>gate</id>
+      <properties>
         <train.skip>${skipTests}</train.skip>
       </properties>
     </profile>

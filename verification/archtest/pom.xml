@@ -13,6 +13,7 @@
   <description>The laws of the house as tests</description>
   <properties>
     <release.skip>true</release.skip>
+    <maven.test.skip>${tools.test.skip}</maven.test.skip>
     <forkCount>1C</forkCount>
     <!-- RecoverySpecTest takes longest, and should not begin last. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
@@ -61,4 +62,23 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <!-- So the static checks see the build's own compiler too. -->
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.testSourceDirectory}</root>
+                <root>${root.dir}/config/shared-javac</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

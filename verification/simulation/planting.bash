@@ -33,7 +33,7 @@ build() {
     if [[ ! -s $class_path_file || -n $(find "${sources[@]}" -newer "$class_path_file" -print -quit) ]]; then
         echo "$program: building…" >&2
         log=$(mktemp)
-        if ! (cd "$root" && mvn -B -q -pl verification/simulation -am -DskipTests \
+        if ! (cd "$root" && mvn -B -q -pl verification/simulation -am -Pslow \
             -Dmdep.outputFile=target/classpath -Dmdep.includeScope=test test-compile dependency:build-classpath) \
             >"$log" 2>&1; then
             cat "$log" >&2
@@ -78,6 +78,6 @@ prepare() {
     "$jdk/jar" --create --file "$work/agent.jar" --manifest "$work/manifest"
     mkdir "$work/classes"
     # shellcheck disable=SC2034 # The caller runs it.
-    java=("$jdk/java" -Xmx1500m -Xmn700m -XX:+UseSerialGC -javaagent:"$work/agent.jar"
+    java=("$jdk/java" -Xmx1500m -Xmn700m -XX:+UseSerialGC -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -javaagent:"$work/agent.jar"
         -Djava.util.logging.config.file="$work/logging" -cp "$class_path")
 }

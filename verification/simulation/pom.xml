@@ -13,6 +13,7 @@
   <description>A cluster in one thread against a hostile world: seed in, verdict out</description>
   <properties>
     <release.skip>true</release.skip>
+    <maven.test.skip>${tools.test.skip}</maven.test.skip>
     <test.jvm>${test.jvm.computing}</test.jvm>
   </properties>
   <dependencies>

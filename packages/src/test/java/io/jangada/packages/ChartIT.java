@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The Helm chart and the manifests, without a Kubernetes. Needs {@code helm}. */
 @Tag("thorough")
 @Tag("packages")
+@Tag("gate")
 @Timeout(600)
 class ChartIT {
     @Test

@@ -24,7 +24,7 @@ import org.yaml.snakeyaml.Yaml;
  * mounts and probes. The node has a network of its own, since kubeadm fixes the ports.
  *
  * <p>
- * This is the quick check for the gate. {@code verification/kubernetes/run kubeadm} runs the whole page under real kubelets.
+ * This is the quick check. {@code verification/kubernetes/run kubeadm} runs the whole page under real kubelets.
  */
 @Tag("thorough")
 @Tag("packages")

@@ -73,7 +73,7 @@ final class Failures {
                     ? GoText.quoted(first)
                             + " is a command of jangada-proof, which is not on the PATH. To install"
                             + " it, unpack jangada-proof-" + VersionLines.jangadaVersion()
-                            + ".tar.gz, which \"mvn package\" builds in verification/proof/target. Then add its"
+                            + ".tar.gz, which \"mvn -DskipTests package\" builds in verification/proof/target. Then add its"
                             + " bin directory to the PATH"
                     : unknown(first, command) + help;
         }

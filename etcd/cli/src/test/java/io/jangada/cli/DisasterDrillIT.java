@@ -46,6 +46,7 @@ class DisasterDrillIT {
     /** The time at which the cluster acknowledged each write. Write n has the key n, and the revision n + 2. */
     private final List<Instant> acknowledged = new CopyOnWriteArrayList<>();
 
+    @Tag("gate")
     @Test
     void jangadaLosesNoMoreThanTheLag(@TempDir Path folder) throws Exception {
         try (BackedUpCluster cluster = new BackedUpCluster(folder, 3)) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code jangada.kills} sets the number of rounds.
  */
 @Tag("thorough")
+@Tag("gate")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KillsIT {
     /** The number of kills in the thorough tests. */

@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,6 +105,7 @@ class MainTest {
                 "Error: invalid argument \"tcsh\" for \"etcdctl completion\"\n");
     }
 
+    @Tag("slow")
     @Test
     void helpCommandInAnErrorMessageWorks() {
         for (String argument : new String[]{"help", "--help", "-h", "-help"}) {
@@ -145,7 +147,7 @@ class MainTest {
         assertThat(Main.run(arguments.split(" "))).isEqualTo(1);
         assertThat(err.toString(StandardCharsets.UTF_8)).matches(
                 "jangada: \"[a-z-]+\" is a command of jangada-proof, which is not on the PATH\\. To install it, unpack"
-                        + " jangada-proof-\\S+\\.tar\\.gz, which \"mvn package\" builds in .* PATH.*\\R");
+                        + " jangada-proof-\\S+\\.tar\\.gz, which \"mvn -DskipTests package\" builds in .* PATH.*\\R");
     }
 
     @Test

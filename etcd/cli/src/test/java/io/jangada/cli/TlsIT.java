@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three members with mutual TLS for peers and clients, with etcdctl, curl and our own commands. */
 @Tag("thorough")
+@Tag("gate")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TlsIT {

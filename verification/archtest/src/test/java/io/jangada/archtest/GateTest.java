@@ -15,230 +15,147 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** Runs {@code .ci/run} in a small repository, in which stubs stand in for the stages. */
+/** Runs {@code .ci/run} in a small checkout, in which stubs stand in for the stages. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
 @Tag("slow")
 class GateTest {
-    private static final List<String> SUITES = List.of("tlc", "program", "moves", "backups",
-            "older-upgrades",
-            "packages", "browser", "examples");
-    private static final String ALWAYS = "(thorough & !(tlc|program|moves|backups|older-upgrades))";
-    /** The lines of classes are in the form that Surefire 3.6 prints. */
-    private static final String MAVEN = """
-            echo "$JAVA_HOME: mvn $*"
-            for i in $(seq 25); do
-              echo "[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: $i.25 s -- in a.Test$i"
-            done
-            [ ! -e target/meanwhile ] || . target/meanwhile
-            [ ! -e target/fail ] || {
-              echo "[ERROR] Tests run: 1, Failures: 1, Errors: 0, Skipped: 0, Time elapsed: 1,204 s <<< FAILURE! -- in a.BadIT"
-              exit 1
-            }
+    private static final List<String> GATE = List.of("tools", "scripts", "build and tests",
+            "short examples");
+    /** The tests of these suites have the suite's name as a tag. */
+    private static final List<String> TAGGED = List.of("tlc", "program", "moves", "backups",
+            "older-upgrades", "packages", "browser");
+    private static final List<String> SUITES = Stream
+            .of(List.of("thorough"), TAGGED, List.of("examples", "seeds")).flatMap(List::stream)
+            .toList();
+    /** Each stub prints its call, and fails if that matches a line of the file "failing". */
+    private static final String STUB = """
+            echo "ran ${0##*/} $*"
+            ! echo "${0##*/} $*" | grep -qf failing
             """;
 
     @TempDir
     private Path root;
 
     @BeforeEach
-    void createRepository() throws Exception {
-        Ran.stub(root.resolve("stubs/mvn"), MAVEN);
-        for (String stage : List.of(".ci/tools", ".ci/scripts", ".ci/examples")) {
-            Ran.stub(root.resolve(stage), "echo ran " + stage);
+    void createCheckout() throws Exception {
+        for (String program : List.of("stubs/mvn", ".ci/tools", ".ci/scripts", ".ci/examples",
+                "verification/simulation/fresh-seeds")) {
+            Ran.stub(root.resolve(program), STUB);
         }
-        Ran.stub(root.resolve("verification/simulation/fresh-seeds"),
-                "echo ran fresh-seeds; [ ! -e target/broken-seed ]");
         Ran.stub(root.resolve("etcd/cli/src/main/dist/lib/find-java.bash"),
                 "find_java() { java_home=/jdk; }");
-        for (String file : List.of(".ci/run", ".ci/suites.bash", ".ci/stages.bash")) {
+        for (String file : List.of(".ci/run", ".ci/stages.bash")) {
             Files.copy(Checkout.ROOT.resolve(file), root.resolve(file),
                     StandardCopyOption.COPY_ATTRIBUTES);
         }
-        shell("echo target >.gitignore; mkdir -p docs/spec library target; touch docs/spec/a library/a; git init -q");
-        commit();
+        Files.createFile(root.resolve("failing"));
     }
 
     @Test
-    void withoutARecordNoSuiteIsLeftOut() throws Exception {
-        assertThat(leftOut(gate().success())).isEmpty();
+    void theGateRunsItsStagesAndNoSuite() throws Exception {
+        String output = run().success();
 
-        shell("echo tlc 1111111111111111111111111111111111111111 >.ci/passed");
-        assertThat(gate().success()).contains("ran .ci/examples",
-                "-Plint,thorough,packages,browser",
-                "-Dgroups=tlc|program|moves|backups|older-upgrades|" + ALWAYS
-                        + "|packages|browser ");
+        assertThat(stages(output)).isEqualTo(GATE);
+        assertThat(output).contains("ran tools gate\n", "ran scripts", "ran examples short",
+                "ran mvn -B -ntp verify -Plint,gate,integrations,packages,browser ");
     }
 
-    @Test
-    void aChangeOfOtherFilesRunsOnlyThePartsThatAlwaysRun() throws Exception {
-        recordAPass();
-        shell("echo more >library/a");
-        commit();
+    @ParameterizedTest
+    @CsvSource({"^tools gate, tools", "^scripts, scripts", "^mvn, build and tests",
+        "^examples, short examples"})
+    void aFailedStageEndsTheGate(String call, String stage) throws Exception {
+        Files.writeString(root.resolve("failing"), call);
 
-        String output = gate().success();
-
-        assertThat(leftOut(output)).isEqualTo(SUITES);
-        assertThat(output).contains("ran .ci/scripts", "/jdk: mvn -B -ntp verify -Plint,slow,",
-                "-Plint,thorough -Dgroups=" + ALWAYS + " ")
-                .doesNotContain("ran .ci/examples", "ran fresh-seeds");
-    }
-
-    @Test
-    void eachKindOfChangeToItsOwnFilesRunsASuite() throws Exception {
-        recordAPass();
-        for (String change : List.of("echo more >docs/spec/a", "touch docs/spec/new",
-                "git mv docs/spec/a library/b")) {
-            shell(change);
-            assertThat(leftOut(gate().success())).as(change)
-                    .isEqualTo(SUITES.subList(1, SUITES.size()));
-            commit();
-            assertThat(gate().success()).as(change).contains("-Dgroups=tlc|" + ALWAYS + " ");
-            assertThat(leftOut(gate().success())).as(change).isEqualTo(SUITES);
-            shell("git reset -q --hard HEAD~");
-        }
-    }
-
-    @Test
-    void eachSuiteIsComparedWithItsOwnCommit() throws Exception {
-        gate("--all", "tlc", "moves").success();
-        String first = head();
-        shell("echo more >docs/spec/a; mkdir examples; touch examples/a");
-        commit();
-
-        gate("--all", "thorough", "examples").success();
-
-        assertThat(records()).containsExactly("tlc " + first, "moves " + first,
-                "examples " + head());
-        assertThat(leftOut(gate().success())).containsExactly("moves", "examples");
-        assertThat(records()).contains("tlc " + head(), "moves " + first);
-    }
-
-    @Test
-    void uncommittedChangesMakeNoRecord() throws Exception {
-        shell("echo more >library/a");
-
-        gate("--all").success();
-
-        assertThat(root.resolve(".ci/passed")).doesNotExist();
-    }
-
-    @Test
-    void aChangeDuringTheRunMakesNoRecord() throws Exception {
-        shell("echo 'echo more >library/a' >target/meanwhile");
-
-        gate("--all").success();
-
-        assertThat(root.resolve(".ci/passed")).doesNotExist();
-    }
-
-    @Test
-    void aFailureTakesBackAPassOnTheSameCommit() throws Exception {
-        gate("--all", "tlc", "moves").success();
-        failThoroughTests();
-
-        assertThat(gate("--all", "tlc").output()).contains("tlc: FAILED");
-
-        assertThat(records()).containsExactly("moves " + head());
-    }
-
-    @Test
-    void aChangedSuiteThatFailsKeepsItsEarlierCommit() throws Exception {
-        recordAPass();
-        List<String> before = records();
-        shell("echo more >docs/spec/a");
-        commit();
-        failThoroughTests();
-
-        assertThat(gate().output()).contains("tlc: FAILED");
-
-        assertThat(records()).isEqualTo(before);
-    }
-
-    @Test
-    void aBrokenSeedFailsTheWholeRun() throws Exception {
-        shell("touch target/broken-seed");
-
-        Ran ran = gate("--all");
+        Ran ran = run("--all");
 
         assertThat(ran.exitCode()).isOne();
-        assertThat(ran.output()).contains("seeds: FAILED");
+        assertThat(stages(ran.output())).hasSize(GATE.indexOf(stage) + 1)
+                .endsWith(stage + ": FAILED");
     }
 
     @Test
-    void aFailedRunStillEndsWithItsStagesAndTwentySlowestClasses() throws Exception {
-        shell("touch target/fail");
+    void namedSuitesShareOneBuild() throws Exception {
+        String output = run("moves", "examples").success();
 
-        Ran ran = gate();
+        assertThat(stages(output)).containsExactly("tools", "build", "moves", "examples");
+        assertThat(output).contains("ran tools moves examples", " -Dgroups=moves ",
+                "ran examples all");
+    }
+
+    @Test
+    void allRunsTheGateAndEveryThoroughTest() throws Exception {
+        String output = run("--all").success();
+
+        assertThat(stages(output))
+                .isEqualTo(Stream.concat(GATE.stream(), SUITES.stream()).toList());
+        assertThat(output).contains("-Dgroups=thorough & !(" + String.join("|", TAGGED) + ") ")
+                .contains(TAGGED.stream().map(tag -> " -Dgroups=" + tag + " ").toList());
+    }
+
+    @ParameterizedTest
+    @FieldSource("SUITES")
+    void aFailedSuiteFailsTheRunButStopsNoOther(String suite) throws Exception {
+        Files.writeString(root.resolve("failing"),
+                "groups=%1$s \n^%1$s all\n^fresh-%1$s".formatted(suite));
+
+        Ran ran = run("--all");
 
         assertThat(ran.exitCode()).isOne();
-        assertThat(ran.output().lines().filter(line -> line.matches(" +\\d+  a\\..*")))
-                .hasSize(20).startsWith("   1204  a.BadIT", "     25  a.Test25")
-                .endsWith("      7  a.Test7");
-        assertThat(ran.output()).doesNotContain("-Plint,thorough").containsPattern(
-                "\\d+  tools\n +\\d+  scripts\n +\\d+  build and short tests: FAILED\n +\\d+  in all");
+        assertThat(stages(ran.output())).hasSize(GATE.size() + SUITES.size())
+                .filteredOn(stage -> stage.endsWith("FAILED")).containsExactly(suite + ": FAILED");
     }
 
     @Test
-    void anUnknownPartIsRefusedBeforeAnyWork() throws Exception {
-        assertThat(gate("--all", "short", "mvoes")).satisfies(ran -> {
-            assertThat(ran.exitCode()).isEqualTo(2);
-            assertThat(ran.output()).contains("\"mvoes\"", "moves").hasLineCount(1);
-        });
+    void aFailedRunStillEndsWithItsTwentySlowestClasses() throws Exception {
+        Ran.stub(root.resolve("stubs/mvn"),
+                """
+                        for i in $(seq 25); do printf '%s.25\\t10.00\\ta.Test%s\\n' "$i" "$i"; done >>target/gate/classes.tsv
+                        exit 1
+                        """);
+
+        assertThat(run().output().lines().filter(line -> line.contains("a.Test"))).hasSize(20)
+                .startsWith("     25      10      15  a.Test25")
+                .endsWith("      6      10       0  a.Test6");
     }
 
-    /** After a rename, the gate would otherwise leave a changed suite out for ever, or run none of its tests. */
+    @ParameterizedTest
+    @CsvSource({"moves mvoes, mvoes", "--all moves, --all", "gate, gate"})
+    void anUnknownSuiteIsRefusedBeforeAnyWork(String arguments, String unknown) throws Exception {
+        Ran ran = run(arguments.split(" ", -1));
+
+        assertThat(ran.exitCode()).isEqualTo(2);
+        assertThat(ran.output()).contains('"' + unknown + '"', String.join(" ", SUITES))
+                .doesNotContain("ran ");
+    }
+
+    /** A tag of no suite is probably misspelled, and a suite without its tag would pass without a test. */
     @Test
-    void theFilesAndTagsOfAllSuitesExist() throws Exception {
-        NamedTests tests = NamedTests.read();
-        for (String suite : SUITES) {
-            assertThat(shell(". .ci/suites.bash; own_files " + suite).strip().split(" ", -1))
-                    .allSatisfy(file -> assertThat(Checkout.ROOT.resolve(file)).exists()
-                            .isNotEqualTo(Checkout.ROOT));
-        }
-        assertThat(shell(". .ci/suites.bash; echo ${suites[*]}").strip().split(" ", -1))
-                .containsExactlyElementsOf(SUITES);
-        // A tag of no suite is probably misspelled. The examples have no tag.
-        assertThat(tests.find(Pattern.compile("(?<=@Tag\\(\")[^\"]+")).stream()
+    void theTestsHaveTheTagsOfTheSuites() throws Exception {
+        assertThat(NamedTests.read().find(Pattern.compile("(?<=@Tag\\(\")[^\"]+")).stream()
                 .map(found -> found.substring(found.indexOf(' ') + 1)).distinct())
                 .containsExactlyInAnyOrderElementsOf(Stream
-                        .concat(Stream.of("slow", "thorough"),
-                                SUITES.subList(0, SUITES.size() - 1).stream())
-                        .toList());
+                        .concat(Stream.of("slow", "thorough", "gate"), TAGGED.stream()).toList());
     }
 
-    private void recordAPass() throws Exception {
-        gate("--all").success();
-        commit();
+    @Test
+    void theGuideSaysWhenToRunEachSuite() throws Exception {
+        assertThat(Files.readString(Checkout.ROOT.resolve("CONTRIBUTING.md")))
+                .contains(SUITES.stream().map(suite -> "`.ci/run " + suite + "`").toList());
     }
 
-    private void failThoroughTests() throws Exception {
-        shell("echo 'case $* in *-Dgroups=*) exit 1 ;; esac' >target/meanwhile");
+    /** The names in the summary's table of stages. */
+    private static List<String> stages(String output) {
+        return output.lines().dropWhile(line -> !line.endsWith("waiting  stage")).skip(1)
+                .map(line -> line.replaceFirst("( +\\d+){3} +", ""))
+                .takeWhile(name -> !name.equals("in all")).toList();
     }
 
-    private List<String> records() throws Exception {
-        return Files.readAllLines(root.resolve(".ci/passed")).stream()
-                .filter(line -> !line.startsWith("#")).toList();
-    }
-
-    private String head() throws Exception {
-        return shell("git rev-parse HEAD").strip();
-    }
-
-    private static List<String> leftOut(String output) {
-        return SUITES.stream().filter(suite -> output.contains("left out " + suite + ": "))
-                .toList();
-    }
-
-    private Ran gate(String... arguments) throws Exception {
+    private Ran run(String... arguments) throws Exception {
         return Ran.in(root,
                 Stream.concat(Stream.of("bash", ".ci/run"), Stream.of(arguments)).toList());
-    }
-
-    private void commit() throws Exception {
-        shell("git add -A; git -c user.name=test -c user.email=test@example.invalid -c commit.gpgSign=false commit -qm next");
-    }
-
-    private String shell(String script) throws Exception {
-        return Ran.in(root, List.of("bash", "-ec", script)).success();
     }
 }

@@ -62,6 +62,7 @@ class ConsolePageTest {
                 .setPath(PICTURES.resolve("console-cluster-" + width + ".png")));
     }
 
+    @Tag("gate")
     @Test
     void oneButtonPlaysEveryStepOfAPut() {
         Page page = pages.open(leader(), "overview", 390, ColorScheme.DARK);

@@ -52,6 +52,18 @@ class SimulationTest {
         areKept(FIRST_SEED, SEEDS);
     }
 
+    /** Only the seeds from 1000 on have shards, repair runs and server runs. Four in a row have all other kinds of runs too. */
+    @Tag("thorough")
+    @Tag("gate")
+    @Test
+    void everyKindOfRunKeepsEveryPromise() {
+        Set<Fault> all = EnumSet.allOf(Fault.class);
+        for (int i = 0; i < 4; i++) {
+            isKept(Scenario.of(Seeds.FIRST_WITH_SHARDS + i, all, Duration.ofSeconds(10))
+                    .withFaults(all));
+        }
+    }
+
     /** Shards fall asleep, wake, move and lose their leaders, while all faults happen. */
     @Tag("thorough")
     @Test

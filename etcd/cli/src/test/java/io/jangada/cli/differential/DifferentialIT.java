@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Djangada.seed} repeats a run; {@code -Djangada.requests} sets its length.
  */
 @Tag("thorough")
+@Tag("gate")
 class DifferentialIT {
     private static final int REQUESTS = Integer.getInteger("jangada.requests", 4_000);
 

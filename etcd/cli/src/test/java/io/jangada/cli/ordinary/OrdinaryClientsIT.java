@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * No ordinary client is worse off than with etcd. Without properties this is the gate's short run. The campaign {@code round-trips} sets
+ * No ordinary client is worse off than with etcd. Without properties this is a short run. The campaign {@code round-trips} sets
  * {@code jangada.seed}, {@code jangada.runs} and {@code jangada.etcd}; {@code jangada.workloads} selects names by a regular expression.
  */
 @Tag("thorough")

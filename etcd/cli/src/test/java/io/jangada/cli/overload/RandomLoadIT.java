@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The random load test. Without properties it is the gate's short run; the campaigns {@code load} and {@code soak} set the {@link Plan}. */
+/** The random load test. Without properties it is a short run; the campaigns {@code load} and {@code soak} set the {@link Plan}. */
 @Tag("thorough")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
 class RandomLoadIT {

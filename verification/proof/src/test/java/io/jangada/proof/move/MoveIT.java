@@ -69,6 +69,26 @@ class MoveIT {
         sites = new Sites(folder);
     }
 
+    @Tag("gate")
+    @Test
+    void keysLeasesAndRevisionsMoveFromEtcd() throws IOException {
+        Site etcd = sites.etcd(1, PATIENT_MEMBER);
+        Site jangada = sites.jangada(1, PATIENT_MEMBER);
+        etcd.grant(1, HOUR);
+        etcd.put("from the snapshot", 1);
+        LoggedProcess follow = sites.migrate("follow", etcd, jangada).says("following");
+        etcd.putInOneRevision(3);
+        assertThat(etcd.delete("from the snapshot", "").getDeleted()).isOne();
+        long lastRevision = etcd.put("from the watch", 1);
+        jangada.awaitEqual(etcd, follow);
+
+        sites.migrate("switch", etcd, jangada, PATIENT).exits(0);
+
+        follow.exits(0);
+        refuses(etcd, "corrupt cluster");
+        assertThat(jangada.put("after the switch", 1)).isEqualTo(lastRevision + 1);
+    }
+
     @Test
     void everyKindOfRevisionArrivesAsOneRevisionInBothDirections() throws IOException {
         Site etcd = sites.etcd(1, PATIENT_MEMBER, sites.signedTokens()).withUsers();
