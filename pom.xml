@@ -660,7 +660,24 @@
               </execution>
             </executions>
           </plugin>
-          <!-- Each module loads Error Prone's thousands of classes again. So .mvn/jvm.config makes space for them, and skips their verification. -->
+          <!-- On the class path of shared-javac, Error Prone's thousands of classes load and warm up only once. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_core</artifactId>
+                <version>${errorprone.version}</version>
+              </dependency>
+              <dependency>
+                <groupId>com.uber.nullaway</groupId>
+                <artifactId>nullaway</artifactId>
+                <version>${nullaway.version}</version>
+              </dependency>
+            </dependencies>
+          </plugin>
+          <!-- Otherwise each module loads them again. So .mvn/jvm.config makes space for them, and skips their verification. -->
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
@@ -694,7 +711,8 @@
         </plugins>
       </build>
     </profile>
-    <!-- On such a JDK, Maven would start and warm up a new compiler for the sources and the tests of each module. -->
+    <!-- On such a JDK, Maven would start and warm up a new compiler for the sources and the tests of each module. .ci/run uses this
+         profile on any JDK, because it also makes Error Prone faster. -->
     <profile>
       <id>shared-javac</id>
       <activation>
@@ -740,8 +758,11 @@
                 <configuration>
                   <async>true</async>
                   <executable>java</executable>
+                  <includePluginDependencies>true</includePluginDependencies>
                   <arguments>
                     <argument>-XX:VMOptionsFile=${root.dir}/.mvn/jvm.config</argument>
+                    <argument>-cp</argument>
+                    <classpath/>
                     <argument>${root.dir}/config/shared-javac/SharedJavac.java</argument>
                     <argument>${root.dir}/target/shared-javac</argument>
                   </arguments>
@@ -806,14 +827,6 @@
         <assembly.skipAssembly>false</assembly.skipAssembly>
         <forkCount>1C</forkCount>
         <test.jvm.computing>${test.jvm.optimized}</test.jvm.computing>
-      </properties>
-    </profile>
-    <!-- For .ci/run: the short tests, and the few thorough ones that also have the tag gate. -->
-    <profile>
-      <id>gate</id>
-      <properties>
-        <excludedGroups>thorough &amp; !gate</excludedGroups>
-        <tools.test.skip>false</tools.test.skip>
       </properties>
     </profile>
     <!-- With -Dstopwatch.file=FILE, each test class adds its times to that file. -->
@@ -882,6 +895,16 @@
       </modules>
       <properties>
         <assembly.skipAssembly>false</assembly.skipAssembly>
+      </properties>
+    </profile>
+    <!-- For .ci/run: the short tests, and the few thorough ones that also have the tag gate. -->
+    <profile>
+      <id>gate</id>
+      <properties>
+        <excludedGroups>thorough &amp; !gate</excludedGroups>
+        <tools.test.skip>false</tools.test.skip>
+        <!-- Overrides the profile packages, which comes earlier. -->
+        <assembly.skipAssembly>true</assembly.skipAssembly>
       </properties>
     </profile>
     <!-- What Maven Central asks for: RELEASING.md. -->

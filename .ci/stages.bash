@@ -21,13 +21,13 @@ stage() {
   [ -z "$verdict" ]
 }
 
-# Runs Maven on a JDK 21 or later, where it need not start a compiler for each module. If it fails, prints the causes, and the last lines
+# Runs Maven and its shared compiler on a JDK 21 or later. If it fails, prints the causes, and the last lines
 # that each failed test class has logged.
 maven() {
   local jdk report begun=${output%/*}/begun
   jdk=$(home=$PWD && . etcd/cli/src/main/dist/lib/find-java.bash && find_java && echo "$java_home") || return
   touch "$begun"
-  JAVA_HOME=$jdk mvn -B -ntp "$@" && return
+  JAVA_HOME=$jdk PATH=$jdk/bin:$PATH mvn -B -ntp -Pshared-javac "$@" && return
   find . -maxdepth 5 -path '*/target/*-reports/*.txt' -newer "$begun" -exec grep -lE '<<< (FAILURE|ERROR)' {} + |
     while read -r report; do
       grep -svh $'^\tat ' "${report%.txt}-output.txt" | tail -n 100 || true

@@ -435,6 +435,7 @@
     <profile>
       <id>gate</id>
       <properties>
+        <assembly.skipAssembly>false</assembly.skipAssembly>
         <exec.skip>true</exec.skip>
         <runtime.skip>true</runtime.skip>
         <jdeb.skip>true</jdeb.skip>

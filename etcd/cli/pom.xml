@@ -334,12 +334,6 @@
         <train.skip>${skipTests}</train.skip>
       </properties>
     </profile>
-    <profile>
-      <id>gate</id>
-      <properties>
-        <train.skip>${skipTests}</train.skip>
-      </properties>
-    </profile>
     <!-- A build without tests has no test-jar. -->
     <profile>
       <id>peer-tests</id>

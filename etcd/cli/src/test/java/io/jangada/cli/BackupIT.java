@@ -52,7 +52,6 @@ class BackupIT {
         first.as(SampleUsers.ROOT).run("snapshot", "save", withAuth.toString());
     }
 
-    @Tag("gate")
     @Test
     void threeMembersRestoreTheHistory(@TempDir Path folder) throws Exception {
         try (Cluster cluster = new Cluster(3, folder, Cluster.STEADY)) {

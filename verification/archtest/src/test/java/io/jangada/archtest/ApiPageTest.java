@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApiPageTest {
     /** The packages of the programs, which are no libraries. */
     private static final Pattern PROGRAM = Pattern
-            .compile("io\\.jangada\\.(cli|proof|conformance|harness)\\b.*");
+            .compile("io\\.jangada\\.(cli|proof|conformance|harness|stopwatch)\\b.*");
 
     @Test
     void listsEachVisiblePackageOnce(@TempDir Path directory) throws IOException {

@@ -61,7 +61,7 @@ class GateTest {
 
         assertThat(stages(output)).isEqualTo(GATE);
         assertThat(output).contains("ran tools gate\n", "ran scripts", "ran examples short",
-                "ran mvn -B -ntp verify -Plint,gate,integrations,packages,browser ");
+                " verify -Plint,gate,integrations,packages,browser ");
     }
 
     @ParameterizedTest
@@ -91,7 +91,8 @@ class GateTest {
         String output = run("--all").success();
 
         assertThat(stages(output))
-                .isEqualTo(Stream.concat(GATE.stream(), SUITES.stream()).toList());
+                .isEqualTo(
+                        Stream.of(GATE, List.of("build"), SUITES).flatMap(List::stream).toList());
         assertThat(output).contains("-Dgroups=thorough & !(" + String.join("|", TAGGED) + ") ")
                 .contains(TAGGED.stream().map(tag -> " -Dgroups=" + tag + " ").toList());
     }
@@ -105,7 +106,7 @@ class GateTest {
         Ran ran = run("--all");
 
         assertThat(ran.exitCode()).isOne();
-        assertThat(stages(ran.output())).hasSize(GATE.size() + SUITES.size())
+        assertThat(stages(ran.output())).hasSize(GATE.size() + 1 + SUITES.size())
                 .filteredOn(stage -> stage.endsWith("FAILED")).containsExactly(suite + ": FAILED");
     }
 

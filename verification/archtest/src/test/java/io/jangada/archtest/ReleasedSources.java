@@ -44,7 +44,7 @@ import javax.tools.ToolProvider;
 final class ReleasedSources {
     /** The programs are no libraries, and the dependencies of the integrations are not on this test's class path. */
     private static final Pattern LIBRARY_SOURCE = Pattern.compile(
-            "(?!integrations/|examples/|(\\w+/)?(remote|cli|proof|conformance|harness|benchmarks)/).*/src/main/java/.*\\.java");
+            "(?!integrations/|examples/|(\\w+/)?(remote|cli|proof|conformance|harness|stopwatch|benchmarks)/).*/src/main/java/.*\\.java");
     private static final Pattern EXPORT_TO_ALL = Pattern.compile("(?m)^\\s*exports ([\\w.]+);");
     private static final String DESCRIPTOR = "module-info.java";
 
