@@ -14,11 +14,17 @@ begin_stages() {
 
 # stage NAME COMMAND... returns 1 if the command fails.
 stage() {
-  local TIMEFORMAT='%R %U %S' verdict='' times=${output%/*}/times
+  local begun=$SECONDS busy verdict=''
+  busy=$(busy_seconds)
   echo "run: stage: $1" | tee -a "$output"
-  { time "${@:2}" 2>&1 | tee -a "$output" || verdict=": FAILED"; } 2>"$times"
-  tr , . <"$times" | LC_ALL=C awk -v name="$1$verdict" 'END { print $1 "\t" $2 + $3 "\t" name }' >>"$stage_times"
+  "${@:2}" 2>&1 | tee -a "$output" || verdict=": FAILED"
+  printf '%d\t%d\t%s\n' $((SECONDS - begun)) $(($(busy_seconds) - busy)) "$1$verdict" >>"$stage_times"
   [ -z "$verdict" ]
+}
+
+# The CPU time of the whole machine, from proc_stat(5). The shell's own count would miss the processes that nobody awaits.
+busy_seconds() {
+  awk '{ print int(($2 + $3 + $4 + $7 + $8) / 100); exit }' /proc/stat 2>/dev/null || echo 0
 }
 
 # Runs Maven and its shared compiler on a JDK 21 or later. If it fails, prints the causes, and the last lines
