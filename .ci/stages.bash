@@ -33,6 +33,8 @@ maven() {
   local jdk report begun=${output%/*}/begun
   jdk=$(home=$PWD && . etcd/cli/src/main/dist/lib/find-java.bash && find_java && echo "$java_home") || return
   touch "$begun"
+  # If a module has no test to run, Failsafe reports the failures of an earlier run again.
+  find . -maxdepth 5 -name failsafe-summary.xml -delete
   JAVA_HOME=$jdk PATH=$jdk/bin:$PATH mvn -B -ntp -Pshared-javac "$@" && return
   find . -maxdepth 5 -path '*/target/*-reports/*.txt' -newer "$begun" -exec grep -lE '<<< (FAILURE|ERROR)' {} + |
     while read -r report; do

@@ -111,6 +111,17 @@ class GateTest {
     }
 
     @Test
+    void noSuiteInheritsTheFailuresOfAnEarlierRun() throws Exception {
+        Path summary = Files.createDirectories(root.resolve("etcd/cli/target/failsafe-reports"))
+                .resolve("failsafe-summary.xml");
+        Files.createFile(summary);
+
+        run("browser").success();
+
+        assertThat(summary).doesNotExist();
+    }
+
+    @Test
     void aFailedRunStillEndsWithItsTwentySlowestClasses() throws Exception {
         Ran.stub(root.resolve("stubs/mvn"),
                 """
@@ -140,6 +151,20 @@ class GateTest {
                 .map(found -> found.substring(found.indexOf(' ') + 1)).distinct())
                 .containsExactlyInAnyOrderElementsOf(Stream
                         .concat(Stream.of("slow", "thorough", "gate"), TAGGED.stream()).toList());
+    }
+
+    /** Only the gate and that tag's suite build these folders, so no other suite would run their thorough tests. */
+    @ParameterizedTest
+    @CsvSource({"packages, packages", "verification/console-test, browser", "integrations, gate"})
+    void theThoroughTestsOfOptionalModulesHaveTheirTag(String folder, String tag) throws Exception {
+        try (Stream<Path> files = Files.walk(Checkout.ROOT.resolve(folder))) {
+            assertThat(files.filter(file -> file.toString().matches(".*/src/test/.*\\.(java|kt)")))
+                    .isNotEmpty().allSatisfy(file -> {
+                        if (Files.readString(file).contains("@Tag(\"thorough\")")) {
+                            assertThat(file).content().contains("@Tag(\"" + tag + "\")");
+                        }
+                    });
+        }
     }
 
     @Test
