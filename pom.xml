@@ -70,7 +70,7 @@
     <skipTests>false</skipTests>
     <!-- The programs' archives take half a minute, and only thorough tests use them. -->
     <assembly.skipAssembly>true</assembly.skipAssembly>
-    <!-- For the modules whose tests check only our tools, rules and manual. The profiles slow and thorough run them. -->
+    <!-- For the modules whose tests check only our tools, rules and manual. The profiles slow, thorough and gate run them. -->
     <tools.test.skip>true</tools.test.skip>
     <!-- Ends a test that hangs, and means nothing else: no test says how fast a machine is. A test may have to build a release first. -->
     <test.limit>20 m</test.limit>

@@ -12,6 +12,7 @@
   <name>Jangada network</name>
   <description>Peers: streams, frames and the message codec</description>
   <properties>
+    <!-- The thorough tests make many TLS handshakes, which are slow without the second compiler. -->
     <test.jvm>${test.jvm.computing}</test.jvm>
   </properties>
   <dependencies>
