@@ -35,6 +35,7 @@ import java.util.stream.LongStream;
 final class ScriptedWorld {
     /** Decides the members' options and the delays of messages and restarts. No script relies on them. */
     static final long SEED = Long.getLong("jangada.seed", 1);
+    private static final int SEARCHED_SEEDS = 100_000;
 
     private ScriptedWorld() {}
 
@@ -44,7 +45,13 @@ final class ScriptedWorld {
 
     /** Plays {@code script} in a world that has machines for so many voters. No process runs at first. */
     static void run(int voters, Script script) {
-        World world = world(scenario(SEED, voters));
+        run(voters, any -> true, script);
+    }
+
+    /** As {@link #run(int, Script)}, in a scenario that {@code fits}. */
+    static void run(int voters, Predicate<Scenario> fits, Script script) {
+        World world = world(LongStream.range(SEED, SEED + SEARCHED_SEEDS)
+                .mapToObj(seed -> scenario(seed, voters)).filter(fits).findFirst().orElseThrow());
         world.sitVoters();
         play(world, script);
     }
@@ -82,7 +89,8 @@ final class ScriptedWorld {
     }
 
     private static Scenario scenario(long seed, int voters) {
-        return Scenario.of(seed, Set.of(), Duration.ZERO).with(Size.VOTERS, voters);
+        return Scenario.of(seed, Set.of(), Duration.ZERO).with(Size.VOTERS, voters)
+                .with(Size.WATCHERS, 0);
     }
 
     private static World world(Scenario scenario) {

@@ -23,6 +23,7 @@ import io.jangada.api.etcd.VersionRaise;
 import io.jangada.api.membership.Attributes;
 import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.checker.history.History;
+import io.jangada.checker.history.InitialState;
 import io.jangada.mvcc.ReadView;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
@@ -47,6 +48,7 @@ import io.jangada.server.error.EtcdError;
 import io.jangada.simulation.internal.check.Commits;
 import io.jangada.simulation.internal.check.RepeatedRejects;
 import io.jangada.simulation.internal.check.SteadyLeader;
+import io.jangada.simulation.internal.cluster.ClusterRun;
 import io.jangada.simulation.internal.cluster.Contents;
 import io.jangada.simulation.internal.cluster.Disasters;
 import io.jangada.simulation.internal.cluster.Expiries;
@@ -69,6 +71,7 @@ import io.jangada.simulation.internal.seed.Seeds;
 import io.jangada.simulation.internal.shards.Outages;
 import io.jangada.simulation.internal.shards.ShardCalls;
 import io.jangada.simulation.internal.shards.ShardOperator;
+import io.jangada.simulation.internal.world.ApplyTimes;
 import io.jangada.simulation.internal.world.Placement;
 import io.jangada.simulation.internal.world.Seat;
 import io.jangada.simulation.internal.world.ServerProcess;
@@ -442,6 +445,58 @@ class SimulatorScenariosTest {
             assertThat(forced.leader()).isPresent();
             assertThat(forced.loops().clock().nanos() - beginNanos).isGreaterThan(replayNanos);
         });
+    }
+
+    /**
+     * Two fast members commit more commands than the third can apply in five minutes. That member is slow, but not stuck. The simulator
+     * must give it the time for its backlog.
+     */
+    @Test
+    @Tag("thorough")
+    void waitsForTheBacklogOfASlowStateMachine() {
+        run(3, SimulatorScenariosTest::hasASlowThirdMember, world -> {
+            ClusterRun cluster = beginWithThirdAsFollower(world);
+            for (int i = 0; i < 8_000; i++) {
+                apply(world, InternalRaftRequest.newBuilder()
+                        .setLeaseCheckpoint(LeaseCheckpointRequest.getDefaultInstance()));
+            }
+            long beginNanos = world.loops().clock().nanos();
+
+            cluster.finish();
+
+            assertThat(Duration.ofNanos(world.loops().clock().nanos() - beginNanos))
+                    .isGreaterThan(Duration.ofMinutes(2));
+        });
+    }
+
+    /** The time for a backlog must not excuse a slow state machine that is also stuck. */
+    @Test
+    @Tag("slow")
+    void blamesASlowStateMachineThatIsStuck() {
+        run(3, SimulatorScenariosTest::hasASlowThirdMember, world -> {
+            ClusterRun cluster = beginWithThirdAsFollower(world);
+            world.seat(3).process().orElseThrow().loops().find("apply").orElseThrow()
+                    .spend(Duration.ofMinutes(5).toNanos());
+
+            assertThatThrownBy(cluster::finish).isInstanceOf(BrokenPromise.class)
+                    .hasMessageContaining("all members have applied the same");
+        });
+    }
+
+    private static boolean hasASlowThirdMember(Scenario scenario) {
+        long seed = scenario.seed();
+        return ApplyTimes.commandNanos(seed, 1) == 0 && ApplyTimes.commandNanos(seed, 2) == 0
+                && ApplyTimes.commandNanos(seed, 3) > Duration.ofMillis(40).toNanos()
+                && !Seeds.hasSmallLogs(seed) && !Seeds.hasShards(seed);
+    }
+
+    private static ClusterRun beginWithThirdAsFollower(World world) {
+        ClusterRun cluster = new ClusterRun(world, InitialState.EMPTY);
+        start(world, 1);
+        start(world, 2);
+        await(world, "a member leads", () -> world.leader().isPresent());
+        await(world, "member 3 is ready", start(world, 3).process().orElseThrow()::isReady);
+        return cluster;
     }
 
     /**

@@ -48,8 +48,6 @@ import java.util.function.BooleanSupplier;
  * Belongs to the thread that runs it.
  */
 public final class ClusterRun {
-    /** The time that a cluster without faults has for each step of its recovery. */
-    static final Duration RECOVERY = Duration.ofMinutes(2);
     private static final Duration PROGRESS_PAUSE_MAX = Duration.ofSeconds(4);
 
     private final World world;
@@ -236,11 +234,12 @@ public final class ClusterRun {
     }
 
     private void await(String what, BooleanSupplier reached) {
-        if (!world.runUntil(reached, RECOVERY)) {
+        Duration allowed = world.recoveryTime();
+        if (!world.runUntil(reached, allowed)) {
             world.running().forEach(seat -> world.trace()
                     .tell(String.valueOf(seat.process().orElseThrow().node().status())));
             throw new BrokenPromise("liveness",
-                    "not within " + RECOVERY.toSeconds() + " s of peace: " + what);
+                    "not within " + allowed.toSeconds() + " s of peace: " + what);
         }
     }
 

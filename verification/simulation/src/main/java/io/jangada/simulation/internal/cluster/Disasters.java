@@ -199,7 +199,7 @@ public final class Disasters {
         boolean leadsAlone = world.loops().runUntil(() -> world.status(id)
                 .filter(status -> status.isLeader() && status.applied() == status.last().index()
                         && status.confState().equals(ConfState.ofVoters(List.of(id))))
-                .isPresent(), ClusterRun.RECOVERY);
+                .isPresent(), world.recoveryTime());
         if (!leadsAlone) {
             throw world.invariants().broken().orElseGet(() -> new BrokenPromise("liveness",
                     "the forced member does not lead alone: " + world.status(id)));

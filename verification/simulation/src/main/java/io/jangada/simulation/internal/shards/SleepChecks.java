@@ -20,7 +20,6 @@ import java.util.function.Predicate;
  * they wake. A call would wake a group and hide a bug, so a check makes its calls only after it has seen the group act alone.
  */
 public final class SleepChecks {
-    private static final Duration RECOVERY = Duration.ofMinutes(2);
     /** About the time from a proposal to its commit. */
     private static final Duration WRITE = Duration.ofNanos(1_500_000);
     private static final int OUTAGES = 4;
@@ -72,7 +71,7 @@ public final class SleepChecks {
         Predicate<Shard> isSilent = shard -> world.wires().silences().isSilent(shard.group(),
                 timeouts(SILENCE));
         await(() -> calls.haveEnded() && world.shards().all().stream()
-                .allMatch(isSilent.and(Shard::isSettled)), RECOVERY);
+                .allMatch(isSilent.and(Shard::isSettled)), world.recoveryTime());
         calls.checkEnded();
         for (Shard shard : world.shards().all()) {
             if (!shard.isSettled()) {

@@ -22,7 +22,6 @@ import io.jangada.simulation.internal.kit.MemberLoops;
 import io.jangada.simulation.internal.kit.RarePoints;
 import io.jangada.simulation.internal.kit.Scenarios;
 import io.jangada.simulation.internal.seed.Chance;
-import io.jangada.simulation.internal.seed.Seeds;
 import java.time.Duration;
 import java.util.function.IntConsumer;
 
@@ -31,8 +30,6 @@ public final class SeedTuning implements Tuning {
     private static final int HEADER_BYTES_MAX = 64;
     public static final GroupLimits LIMITS = GroupLimits.DEFAULT
             .withProposalBytesMax(MemberFiles.RECORD_BYTES_MAX - HEADER_BYTES_MAX);
-    private static final Duration COMMAND_QUICK = Duration.ofMillis(1);
-    private static final Duration COMMAND_SLOW = Duration.ofMillis(50);
 
     private final World world;
     private final Scenario scenario;
@@ -134,17 +131,12 @@ public final class SeedTuning implements Tuning {
         };
     }
 
-    /**
-     * Returns a function that keeps the apply loop busy for a given number of commands. In one seed of five, about half of the
-     * members are slow, each with its own speed.
-     */
+    /** Returns a function that keeps the apply loop busy for a given number of commands. */
     private IntConsumer speed() {
-        long seed = scenario.seed();
-        Chance own = Chance.of(seed, "speed of member " + id);
-        if (!Seeds.hasSlowStateMachines(scenario.seed()) || own.once(2)) {
+        long commandNanos = ApplyTimes.commandNanos(scenario.seed(), id);
+        if (commandNanos == 0) {
             return count -> {};
         }
-        long commandNanos = own.nanos(COMMAND_QUICK, COMMAND_SLOW);
         world.trace().tell("member " + id + " takes " + commandNanos / 1_000 + " us for a command");
         world.marks().see(RarePoints.Point.SLOW_STATE_MACHINE);
         return count -> loops.find("apply").orElseThrow().spend(count * commandNanos);

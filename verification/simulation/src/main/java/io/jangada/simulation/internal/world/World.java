@@ -47,6 +47,7 @@ public final class World implements MemberView {
     public static final Duration LONG = Duration.ofSeconds(8);
     private static final Duration LOOK = Duration.ofMillis(20);
     private static final Duration COUNT = Duration.ofMillis(200);
+    private static final Duration RECOVERY = Duration.ofMinutes(2);
 
     private final Scenario scenario;
     private final VirtualEventLoops loops;
@@ -397,6 +398,14 @@ public final class World implements MemberView {
             throw violation;
         });
         return was;
+    }
+
+    /**
+     * The time that a cluster without faults has for one step of its recovery. A quorum does not wait for a slow state machine, so its
+     * backlog can exceed any fixed time.
+     */
+    public Duration recoveryTime() {
+        return RECOVERY.plus(ApplyTimes.wholeLog(this));
     }
 
     public void later(Duration span, Runnable task) {
