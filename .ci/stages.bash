@@ -10,6 +10,7 @@ begin_stages() {
   mkdir -p "${output%/*}"
   tee "$output" "$class_times" "$stage_times" </dev/null
   trap summarize EXIT
+  trap 'exit 130' INT # Maven handles Ctrl-C itself, so bash would go on to the next suite.
 }
 
 # stage NAME COMMAND... returns 1 if the command fails.

@@ -111,6 +111,21 @@ class GateTest {
     }
 
     @Test
+    void ctrlCStartsNoFurtherSuite() throws Exception {
+        Ran.stub(root.resolve("stubs/mvn"), """
+                trap 'exit 130' INT
+                case "$*" in *groups=moves*) kill -INT 0 ;; esac
+                """);
+
+        // The signal goes to a process group, so the run needs its own.
+        Ran ran = Ran.in(root, List.of("setsid", "--wait", "env", "--default-signal=INT", "bash",
+                ".ci/run", "moves", "tlc"));
+
+        assertThat(ran.exitCode()).isEqualTo(130);
+        assertThat(ran.output()).contains("stage: moves").doesNotContain("stage: tlc");
+    }
+
+    @Test
     void noSuiteInheritsTheFailuresOfAnEarlierRun() throws Exception {
         Path summary = Files.createDirectories(root.resolve("etcd/cli/target/failsafe-reports"))
                 .resolve("failsafe-summary.xml");
