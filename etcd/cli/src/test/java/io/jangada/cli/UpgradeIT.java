@@ -30,6 +30,14 @@ class UpgradeIT {
         upgradeAndGoBack(folder, Release.last());
     }
 
+    /** That release speaks an older version of the peer messages. */
+    @Test
+    @Tag("older-upgrades")
+    void usersLeasesAndWatchersOutlastAnUpgradeFromTheLastReleaseWithoutBindings(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+        upgradeAndGoBack(folder, Release.named("0.5.0"));
+    }
+
     /** Version 4 has changed the rules for permissions. */
     @Test
     @Tag("older-upgrades")
