@@ -733,7 +733,7 @@
             <artifactId>maven-toolchains-plugin</artifactId>
             <executions>
               <execution>
-                <phase>process-test-classes</phase>
+                <phase>test-compile</phase>
               </execution>
               <execution>
                 <id>shared-javac</id>

@@ -18,7 +18,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # A contributor's build: the oldest supported JDK, no root, and no extra tools.
+  # A contributor's build: the oldest supported JDKs, no root, and no extra tools.
   verify:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -30,7 +30,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 21
+          # Maven runs on the last one.
+          java-version: |
+            21
+            17
           cache: maven
       - run: mvn -B -ntp verify
 
