@@ -77,6 +77,7 @@ class ReleasedSnippetsTest {
         Process archive = git("archive", "--format=zip", commit, "*/io/jangada/examples/*.java",
                 "*TutorialTest.java",
                 "library/testkit-raft/src/test/*/DirectoryClusterTest.java",
+                "etcd/server/src/test/*/files/Programs.java",
                 "verification/harness/src/main/java/io/*.java");
         List<String> sources = new ArrayList<>();
         try (var zip = new ZipInputStream(
