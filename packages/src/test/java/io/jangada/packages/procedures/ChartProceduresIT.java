@@ -103,6 +103,16 @@ class ChartProceduresIT {
         }
     }
 
+    /** That chart differs from today's in its checks, its accounts and its StatefulSet. */
+    @Test
+    void anOlderChartIsUpgradedAndRolledBack() throws Exception {
+        try (var release = release("older")) {
+            var earlier = new EarlierRelease("0.5.0", release);
+            earlier.install();
+            earlier.upgradeAndRollBack();
+        }
+    }
+
     @Test
     void aSplitBrainIsReportedAndRepaired() throws Exception {
         try (var release = release("split")) {

@@ -41,11 +41,11 @@ record EarlierRelease(String name, Release release, Terminal terminal, Cluster c
     void upgradeAndRollBack() throws Exception {
         cluster.requireReady(2);
         release.upgrade("--set image.tag=a");
-        release.verify("upgrade from the last release's chart and image", 3, "a");
+        release.verify("upgrade from the chart and image of " + name, 3, "a");
 
         cluster.requireReady(2);
         terminal.run("helm rollback jangada --timeout 15m");
-        release.verify("roll back to the last release's chart and image", 3, name);
+        release.verify("roll back to the chart and image of " + name, 3, name);
     }
 
     /** The chart of 0.5.0 accepts a flag that makes each pod a cluster of its own. The operator keeps the cluster of pod 1. */
