@@ -51,6 +51,7 @@ print_times() {
 }
 
 summarize() {
+  sed -n '/^Tests that skipped themselves: [1-9]/,/^\[/{/^\[/!p}' "$output"
   if [ -s "$class_times" ]; then
     printf '\nelapsed     CPU waiting  the slowest test classes, in seconds; %s has all\n' "${class_times#"$PWD"/}"
     LC_ALL=C sort -rn "$class_times" | sed -n 1,20p | print_times 1

@@ -77,6 +77,34 @@ class GateTest {
                 .endsWith(stage + ": FAILED");
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 0, AreaIT, 0", "2, 1, AreaIT, 1", "0, 0, AreaIT, 1", "2, 0, OtherAreaIT, 1"})
+    void theGatePassesOnlyIfItsOwnTestsRan(int tests, int skipped, String reported, int exitCode)
+            throws Exception {
+        Files.writeString(root.resolve("AreaIT.java"), "@Tag(\"gate\") class AreaIT {}");
+        Ran.stub(root.resolve("stubs/mvn"),
+                """
+                        echo '[INFO] Tests run: %d, Failures: 0, Errors: 0, Skipped: %d, Time elapsed: 1 s -- in a.%s'
+                        """
+                        .formatted(tests, skipped, reported));
+
+        Ran ran = run();
+
+        assertThat(ran.exitCode()).isEqualTo(exitCode);
+        assertThat(ran.output().contains("needs all tests of AreaIT")).isEqualTo(exitCode != 0);
+    }
+
+    @Test
+    void theSummaryRepeatsTheSkippedTests() throws Exception {
+        Ran.stub(root.resolve("stubs/mvn"),
+                """
+                        printf 'Tests that skipped themselves: 1\\n  SomeTest.mounts: needs root\\n[INFO] Done\\n'
+                        """);
+
+        assertThat(run().success().lines().dropWhile(line -> !line.startsWith("ran examples")))
+                .contains("  SomeTest.mounts: needs root").doesNotContain("[INFO] Done");
+    }
+
     @Test
     void namedSuitesShareOneBuild() throws Exception {
         String output = run("moves", "examples").success();
