@@ -168,7 +168,7 @@ class ArrowsTest {
                 .onlyDependOnClassesThat(resideInAPackage("java..")).check(House.CLASSES);
     }
 
-    /** Netty 4.1 has no ticker. The Spring examples check every call into Netty, but their suite does not run for each change. */
+    /** Netty 4.1 has no ticker. The Spring examples check every call into Netty, but only at the end of the gate. */
     @Test
     void onlyTheSimulatorUsesNettysTicker() {
         noClasses().that().resideOutsideOfPackage("io.jangada.simulation..").should()
