@@ -757,6 +757,8 @@
                 </goals>
                 <configuration>
                   <async>true</async>
+                  <!-- The compiler ends by SIGINT or SIGTERM. A failure at that late point would print a NoClassDefFoundError. -->
+                  <successCodes>0,130,143</successCodes>
                   <executable>java</executable>
                   <includePluginDependencies>true</includePluginDependencies>
                   <arguments>
