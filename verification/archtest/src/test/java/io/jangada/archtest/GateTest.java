@@ -94,6 +94,36 @@ class GateTest {
         assertThat(ran.output().contains("needs all tests of AreaIT")).isEqualTo(exitCode != 0);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3.4.23, 0", "3.7.1, 0", "3.5.16, 1", "3.6.4, 1"})
+    void theGateRefusesAnUnfitEtcdBeforeItBuilds(String version, int exitCode) throws Exception {
+        Path folder = root.resolve("programs");
+        for (String program : List.of("npm", "shellcheck", "chromium", "etcdctl", "curl", "python3",
+                "strace", "xz", "helm", "actionlint", "ruff")) {
+            Ran.stub(folder.resolve(program), "");
+        }
+        for (String program : List.of("bash", "sed", "xargs", "echo", "rm")) {
+            Files.copy(Path.of("/bin", program), folder.resolve(program),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        Ran.stub(folder.resolve("etcd"), "echo 'etcd Version: " + version + "'");
+
+        Ran ran = Ran.in(root, List.of("env", "PATH=" + folder, "XDG_CACHE_HOME=" + root, "bash",
+                Checkout.ROOT.resolve(".ci/tools").toString(), "gate"));
+
+        assertThat(ran.exitCode()).as(ran.output()).isEqualTo(exitCode);
+        assertThat(ran.output().contains("found only " + version)).isEqualTo(exitCode != 0);
+    }
+
+    /** A class that loses this tag moves into a suite, and the gate would still pass. */
+    @Test
+    void theGateHasATestOfEachArea() throws Exception {
+        assertThat(NamedTests.read().find(Pattern.compile("@Tag\\(\"gate\"\\)")).stream()
+                .map(found -> found.replaceFirst("\\W.*", ""))).contains("SimulationTest", "TlsIT",
+                        "KillsIT", "UpgradeIT", "DisasterDrillIT", "MoveIT", "DifferentialIT",
+                        "ChartIT", "ConsolePageTest");
+    }
+
     @Test
     void theSummaryRepeatsTheSkippedTests() throws Exception {
         Ran.stub(root.resolve("stubs/mvn"),
