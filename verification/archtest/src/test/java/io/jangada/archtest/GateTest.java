@@ -27,9 +27,9 @@ class GateTest {
             "short examples");
     /** The tests of these suites have the suite's name as a tag. */
     private static final List<String> TAGGED = List.of("tlc", "program", "moves", "backups",
-            "older-upgrades", "packages", "browser");
+            "older-upgrades", "packages", "browser", "seeds");
     private static final List<String> SUITES = Stream
-            .of(List.of("thorough"), TAGGED, List.of("examples", "seeds")).flatMap(List::stream)
+            .of(List.of("thorough"), TAGGED, List.of("examples")).flatMap(List::stream)
             .toList();
     /** Each stub prints its call, and fails if that matches a line of the file "failing". */
     private static final String STUB = """
@@ -159,13 +159,20 @@ class GateTest {
     @FieldSource("SUITES")
     void aFailedSuiteFailsTheRunButStopsNoOther(String suite) throws Exception {
         Files.writeString(root.resolve("failing"),
-                "groups=%1$s \n^%1$s all\n^fresh-%1$s".formatted(suite));
+                "groups=%1$s \n^%1$s all".formatted(suite));
 
         Ran ran = run("--all");
 
         assertThat(ran.exitCode()).isOne();
         assertThat(stages(ran.output())).hasSize(GATE.size() + 1 + SUITES.size())
                 .filteredOn(stage -> stage.endsWith("FAILED")).containsExactly(suite + ": FAILED");
+    }
+
+    @Test
+    void aFreshSeedThatFailsFailsItsSuite() throws Exception {
+        Files.writeString(root.resolve("failing"), "^fresh-seeds");
+
+        assertThat(stages(run("seeds").output())).endsWith("seeds: FAILED");
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A seed gives the same run each time. That includes another JVM, in which the heap, hash codes and the order of sets differ. */
 @Tag("thorough")
+@Tag("seeds")
 class DeterminismTest {
     private static final int SEEDS = 6;
     private static final List<String> FIRST_RUNS = TraceHashes.lines(SEEDS);

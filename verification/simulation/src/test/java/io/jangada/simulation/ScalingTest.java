@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares the formulas of docs/internals/scaling.md with 20 real hosts in virtual time, and prints both figures. */
 @Tag("thorough")
+@Tag("seeds")
 class ScalingTest {
     private static final int HOSTS = 20;
     private static final int HEARTBEATS_PER_SECOND = 4;

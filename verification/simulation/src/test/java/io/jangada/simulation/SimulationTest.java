@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * {@link MemberScenariosTest} or {@link SimulatorScenariosTest}.
  */
 @Tag("slow")
+@Tag("seeds")
 class SimulationTest {
     private static final long FIRST_SEED = Long.getLong("jangada.seed", 3);
     private static final int SEEDS = Integer.getInteger("jangada.seeds", 30);

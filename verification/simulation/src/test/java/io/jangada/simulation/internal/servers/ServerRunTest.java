@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs of whole servers, without the other parts of their seeds. */
 @Tag("thorough")
+@Tag("seeds")
 class ServerRunTest {
     @Test
     void explainsBothKeysOfAWaiterThatLogsInAgain() {
