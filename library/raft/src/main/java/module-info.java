@@ -9,6 +9,7 @@ module io.jangada.raft {
     requires static org.jspecify;
 
     exports io.jangada.raft;
+    exports io.jangada.raft.confchange;
     exports io.jangada.raft.model;
     exports io.jangada.raft.node;
     exports io.jangada.raft.quorum;
@@ -18,6 +19,6 @@ module io.jangada.raft {
     // The lists in which entries travel.
     exports io.jangada.raft.model.internal to io.jangada.raftnode;
 
-    // How a change of membership looks in an entry: for the loop that applies entries.
-    exports io.jangada.raft.confchange to io.jangada.raftnode;
+    // The membership that results from the changes in a log.
+    exports io.jangada.raft.confchange.internal to io.jangada.raftnode;
 }

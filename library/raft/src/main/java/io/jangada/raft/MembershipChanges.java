@@ -1,10 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 import io.jangada.raft.Replicator.Empty;
-import io.jangada.raft.confchange.Changed;
-import io.jangada.raft.confchange.Changer;
 import io.jangada.raft.confchange.ConfChangeCodec;
-import io.jangada.raft.confchange.ConfChangeException;
+import io.jangada.raft.confchange.internal.Changed;
+import io.jangada.raft.confchange.internal.Changer;
+import io.jangada.raft.confchange.internal.ConfChangeException;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeTransition;

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 class ThesisMapTest {
     private static final Path MAP = Path.of("thesis-map.md");
     private static final Pattern NAME = Pattern.compile("`(\\w+)\\.(\\w+)`");
-    private static final List<String> PACKAGES = List.of("", ".confchange", ".explore", ".model",
-            ".node", ".quorum", ".storage", ".tracker");
+    private static final List<String> PACKAGES = List.of("", ".confchange.internal", ".explore",
+            ".model", ".node", ".quorum", ".storage", ".tracker");
 
     @Test
     void everyNameExists() throws IOException {

@@ -2,9 +2,9 @@
 package io.jangada.conformance;
 
 import io.jangada.conformance.Output.CommandFailed;
-import io.jangada.raft.confchange.Changed;
-import io.jangada.raft.confchange.Changer;
-import io.jangada.raft.confchange.ConfChangeException;
+import io.jangada.raft.confchange.internal.Changed;
+import io.jangada.raft.confchange.internal.Changer;
+import io.jangada.raft.confchange.internal.ConfChangeException;
 
 /** Runs the test cases for computing configurations. */
 final class ConfChangeDriver implements Driver {

@@ -1,4 +1,4 @@
-/** From one configuration to the next: pure functions, and the bytes of a change. */
+/** The encoding of membership changes in log entries. */
 @NullMarked
 package io.jangada.raft.confchange;
 

@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.log;
 
-import io.jangada.raft.confchange.Changed;
-import io.jangada.raft.confchange.Changer;
-import io.jangada.raft.confchange.ConfChangeException;
+import io.jangada.raft.confchange.internal.Changed;
+import io.jangada.raft.confchange.internal.Changer;
+import io.jangada.raft.confchange.internal.ConfChangeException;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;

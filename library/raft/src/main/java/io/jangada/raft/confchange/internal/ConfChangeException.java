@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raft.confchange;
+package io.jangada.raft.confchange.internal;
 
 /** Thrown if a change does not fit the current configuration, which stays as it is. */
 public final class ConfChangeException extends Exception {
