@@ -42,7 +42,11 @@ public final class RawNode {
     private boolean awaitsAdvance;
 
     /**
-     * Continues from the state in {@code config.storage()}.
+     * Continues from the state in {@code config.storage()}, which must have everything that a member
+     * with this ID has ever made durable. <b>Never start a member under its old ID after it has lost
+     * its data, or from an old copy.</b> The core cannot detect that: the member would vote, and
+     * could elect a leader that overwrites committed entries. Remove the member, and add one with a
+     * new ID.
      *
      * @throws InvariantViolation if the stored state contradicts itself
      */
@@ -56,6 +60,10 @@ public final class RawNode {
     /**
      * Begins a new group. The additions of {@code peers} become the first entries, and are
      * committed at once. All members must get the same peers in the same order.
+     *
+     * <p>Save and {@linkplain #applyConfChange apply} these entries like any others. Otherwise the
+     * group works until it restarts, and then has no members. Empty storage does not prove that the
+     * group is new, because a lost disk is empty too: call this only on the operator's request.
      *
      * @throws IllegalStateException if storage is not empty
      * @throws IllegalArgumentException if there are no peers
@@ -138,9 +146,10 @@ public final class RawNode {
 
     /**
      * Puts a committed change into force. Call this when you apply the change's entry; to reject
-     * the change, do not call this. If a snapshot waits for storage, the change is older than the
-     * snapshot, so the snapshot's membership stays in force.
+     * the change, do not call this. All members must decide alike. If a snapshot waits for storage,
+     * the change is older than the snapshot, so the snapshot's membership stays in force.
      *
+     * @param change from {@link ConfChangeCodec#decode}
      * @return the membership that results from the change
      * @throws IllegalArgumentException if the change does not fit. That is so on every member,
      *     and the membership is then unchanged
@@ -282,7 +291,9 @@ public final class RawNode {
      * applied (Raft thesis 6.4).
      *
      * @param context identifies the read in {@link Ready#readStates} or
-     *     {@link Ready#droppedReads}
+     *     {@link Ready#droppedReads}. <b>It must be unique, also across restarts</b>, like a random
+     *     UUID. If it is the key, or a counter that restarts, a late response to an earlier read
+     *     makes this read stale
      */
     public ReadOutcome readIndex(Bytes context) {
         return raft.role().readIndex(raft.id(), context);
@@ -316,7 +327,7 @@ public final class RawNode {
         List<Entry> entries = unstable.nextEntries();
         Snapshot snapshot = unstable.nextSnapshot();
         List<Entry> committed = raft.log().nextCommitted(!async);
-        boolean mustSync = mustSync(entries);
+        boolean mustSync = mustSync(entries, snapshot);
         if (!async) {
             raft.outbox().release(selfOnAdvance);
         }
@@ -423,9 +434,9 @@ public final class RawNode {
         return previousHard.term() != raft.term() || previousHard.vote() != raft.vote();
     }
 
-    /** A commit index alone need not be durable, because the member learns it again. */
-    private boolean mustSync(List<Entry> entries) {
-        return !entries.isEmpty() || voteOrTermChanged();
+    /** A commit index alone need not be durable, because no message promises it. */
+    private boolean mustSync(List<Entry> entries, Snapshot snapshot) {
+        return !entries.isEmpty() || !snapshot.isEmpty() || voteOrTermChanged();
     }
 
     /** The leader's ID; 0 if this member knows no leader. */

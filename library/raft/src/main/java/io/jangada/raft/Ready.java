@@ -13,11 +13,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The core's work for the application (etcd raft: Ready). Immutable.
  *
- * <p>In synchronous mode: save {@link #hardState}, {@link #entries} and {@link #snapshot}; then
- * send {@link #messages} (a leader may send before it has saved: Raft thesis 10.2.1); apply
- * {@link #committedEntries}; then advance. In asynchronous mode: send {@link #messages} at once,
- * except vote requests, which wait until {@link #storageAppend} is durable (see there). Give
- * {@link #storageAppend} and {@link #storageApply} to their threads. You need not advance.
+ * <p>In synchronous mode, do these steps in order:
+ * <ol>
+ * <li>Save the {@link #snapshot}, then the {@link #entries} and the {@link #hardState}, so that a
+ * crash keeps all three or none. With Jangada's {@code Wal}, make the snapshot's file durable, and
+ * call {@code mark} and {@code append}. If {@link #mustSync} is true, call {@code force}.
+ * <li>Give the same data to the core's storage, in the same order.
+ * <li>Send the {@link #messages}. A leader may send before it has saved (Raft thesis 10.2.1).
+ * <li>Load the snapshot into the state machine, and apply the {@link #committedEntries}.
+ * <li>Serve the {@link #readStates} whose index is applied, and keep the others for later.
+ * <li>Call {@code advance}.
+ * </ol>
+ *
+ * <p>In asynchronous mode, send {@link #messages} at once, except vote requests, which wait until
+ * {@link #storageAppend} is durable (see there). Give {@link #storageAppend} and
+ * {@link #storageApply} to their threads. Do not call {@code advance}.
  */
 public final class Ready {
     private final @Nullable SoftState softState;
@@ -80,17 +90,31 @@ public final class Ready {
         return snapshot;
     }
 
-    /** Entries to apply, in order. */
+    /**
+     * Entries to apply, in order. Skip a normal entry without data: the leader has appended it at its
+     * election, or in place of a membership change that it refused. Pass each membership change to
+     * {@link RawNode#applyConfChange}, including those of {@link RawNode#bootstrap}. After a restart,
+     * the entries after the snapshot come again, unless {@link RaftConfig#appliedIndex} covers them.
+     */
     public List<Entry> committedEntries() {
         return committedEntries;
     }
 
-    /** The messages to other members. */
+    /**
+     * The messages to other members. The network may lose them. But after a
+     * {@link Message.InstallSnapshot}, the leader sends that peer no more entries until the peer
+     * responds. So you must always call {@link RawNode#reportSnapshot} when the transfer ends.
+     */
     public List<Message> messages() {
         return messages;
     }
 
-    /** Whether the saved data must be durable before you send the messages. */
+    /**
+     * Whether the saved data must be durable before you send the messages. This is so for entries, a
+     * snapshot, a new term and a vote. (etcd raft's MustSync ignores the snapshot, and leaves that
+     * fsync to the application.) If this is false, you must still pass the hard state to your WAL,
+     * so that the next fsync covers it.
+     */
     public boolean mustSync() {
         return mustSync;
     }

@@ -3,9 +3,11 @@ package io.jangada.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
+import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.MemoryStorage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,18 @@ class DurableBeforeVisibleTest {
         assertThat(ready.hardState()).isEqualTo(new HardState(2, 3, 0));
         assertThat(ready.mustSync()).isTrue();
         assertThat(ready.messages()).containsExactly(new Message.VoteResponse(1, 3, 2, true));
+    }
+
+    @Test
+    void aSnapshotAloneIsForcedBeforeItsAcknowledgement() {
+        RawNode node = node(false);
+        var snapshot = new Snapshot(new EntryId(1, 50), TestNode.voters(1, 2, 3), Bytes.EMPTY);
+        node.step(new Message.InstallSnapshot(2, 1, 1, snapshot));
+        Ready ready = node.ready();
+        assertThat(ready.hardState()).isEqualTo(new HardState(1, 0, 50));
+        assertThat(ready.entries()).isEmpty();
+        assertThat(ready.messages()).containsExactly(new Message.AppendResponse(1, 2, 1, 50));
+        assertThat(ready.mustSync()).isTrue();
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.jangada.conformance;
 import io.jangada.raft.Ready;
 import io.jangada.raft.StorageAppend;
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,8 @@ import java.util.List;
 final class ReadyText {
     private ReadyText() {}
 
-    static String of(long id, Ready ready) {
+    /** {@code before} is the core's hard state as of the previous Ready. */
+    static String of(long id, Ready ready, HardState before) {
         var text = new StringBuilder();
         ready.softState().ifPresent(state -> line(text, Text.softState(state)));
         if (!ready.hardState().isEmpty()) {
@@ -29,7 +31,15 @@ final class ReadyText {
         messages(text, id, ready);
         return text.isEmpty()
                 ? "<empty Ready>"
-                : "Ready MustSync=" + ready.mustSync() + ":\n" + text;
+                : "Ready MustSync=" + etcdMustSync(ready, before) + ":\n" + text;
+    }
+
+    /* A snapshot makes our value true, but not etcd's (etcd raft: MustSync). */
+    private static boolean etcdMustSync(Ready ready, HardState before) {
+        HardState now = ready.hardState().isEmpty() ? before : ready.hardState();
+        boolean isSnapshotAlone = !ready.snapshot().isEmpty() && ready.entries().isEmpty()
+                && now.term() == before.term() && now.vote() == before.vote();
+        return ready.mustSync() && !isSnapshotAlone;
     }
 
     private static void line(StringBuilder text, String line) {

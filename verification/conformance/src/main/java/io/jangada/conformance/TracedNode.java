@@ -15,6 +15,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.MemoryStorage;
@@ -43,6 +44,7 @@ final class TracedNode {
     private final Queue<StorageAppend> appendWork = new ArrayDeque<>();
     private final Queue<StorageApply> applyWork = new ArrayDeque<>();
     private final RawNode core;
+    private HardState lastHardState;
 
     TracedNode(long id, Output out, List<Letter> mail, Snapshot first,
             UnaryOperator<RaftConfig.Builder> options, long seed) throws CommandFailed {
@@ -58,6 +60,7 @@ final class TracedNode {
                 RaftConfig.builder(id, storage, random).tracer(new TraceLog(id, out))).build();
         async = config.asyncStorageWrites();
         core = new RawNode(config);
+        lastHardState = core.basicStatus().hardState();
     }
 
     RawNode core() {
@@ -125,7 +128,8 @@ final class TracedNode {
 
     void handleReady() throws CommandFailed {
         Ready ready = core.ready();
-        out.print(ReadyText.of(id, ready));
+        out.print(ReadyText.of(id, ready, lastHardState));
+        lastHardState = core.basicStatus().hardState();
         for (Message message : ready.messages()) {
             if (async) {
                 mail.add(new Letter.Peer(message));

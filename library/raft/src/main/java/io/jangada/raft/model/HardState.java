@@ -2,8 +2,11 @@
 package io.jangada.raft.model;
 
 /**
- * The state that a member must have again after a crash (Raft thesis figure 3.1). Losing the commit
- * index is harmless. Immutable.
+ * The state that a member must have again after a crash (Raft thesis figure 3.1). Immutable.
+ *
+ * <p>A new commit index needs no fsync of its own. But it must be durable no later than the entries
+ * or the snapshot that you save with it or after it. Otherwise a member could restart with two
+ * membership changes that it does not know to be committed, and vote with an outdated membership.
  *
  * @param term the latest term that the member has seen
  * @param vote the ID of the member that got this member's vote in {@code term}; 0 for none

@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
  * The stable log in memory. The application adds entries once the write-ahead log has them (etcd
  * raft: MemoryStorage).
  *
+ * <p><b>Not thread-safe, unlike etcd's.</b> It belongs to the thread that steps the core, which reads
+ * it even while you handle a Ready. With a {@code Node}, use it only on the node's loop.
+ *
  * <p>Invariant: {@code packed}, followed by {@code entries}, is consecutive, and has all entries
- * after {@code start}, the last compacted one. {@code packed} may also have earlier ones. Belongs
- * to the thread that steps the core.
+ * after {@code start}, the last compacted one. {@code packed} may also have earlier ones.
  */
 public final class MemoryStorage implements Storage {
     /** The size of the newest entries that {@link #pack} does not pack. */
@@ -221,8 +223,10 @@ public final class MemoryStorage implements Storage {
     }
 
     /**
-     * Creates a snapshot at {@code index}. The log stays as it is.
+     * Creates a snapshot at {@code index}. The log stays as it is. A follower ignores a snapshot
+     * that does not list it, so create a new one after you add a member.
      *
+     * @param confState the membership at {@code index}
      * @throws SnapshotOutOfDateException if the current snapshot is not older
      * @throws InvariantViolation if the log does not reach {@code index}
      */
