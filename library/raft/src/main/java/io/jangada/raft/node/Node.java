@@ -33,7 +33,11 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe: any thread may call any method, and none blocks. Callbacks run on the loop, or on
  * the caller's thread if the node refuses a request at once. They must not block or throw. An
- * exception of the core stops the node, and propagates out of the loop's task.
+ * exception of the core or the handler {@linkplain #stopped stops the node}, and propagates out of
+ * the loop's task.
+ *
+ * <p>Only the loop completes this class's futures, so it must not wait for one. If a handler or a
+ * callback calls {@code join()} or {@code get()} too early, it gets an IllegalStateException.
  */
 public final class Node {
     /** The fields down to {@code slotTaken} belong to the loop. */
@@ -50,6 +54,8 @@ public final class Node {
     private final boolean async;
     private final Mailbox mailbox;
     private final Runnable run = this::run;
+    private final LoopFuture.Runner runner = new LoopFuture.Runner();
+    private final CompletableFuture<Void> stopped = new LoopFuture<>(runner);
 
     /** Written by the loop after each run; read by any thread. */
     private volatile BasicStatus status;
@@ -60,7 +66,8 @@ public final class Node {
      *
      * @param raw the core. If its {@code asyncStorageWrites} is false, the next Ready comes
      *     only after {@link #advance}
-     * @param loop runs one task at a time, in order
+     * @param loop runs one task at a time, in order. A scheduled executor swallows a task's
+     *     exception, so watch {@link #stopped}
      * @param limits the limits of the queues
      * @param handler receives each Ready, on the loop
      * @throws IllegalArgumentException if {@code raw} uses leases, which need a clock
@@ -252,7 +259,9 @@ public final class Node {
     }
 
     /**
-     * Puts a committed change of membership into force.
+     * Puts a committed change of membership into force: see {@link RawNode#applyConfChange}. Call
+     * this before {@link #advance}. The change takes effect after the handler has returned, so the
+     * handler must not wait for the result.
      *
      * @return the new membership, completed on the loop. It fails with an
      *     IllegalArgumentException if the change does not fit, or with a
@@ -271,7 +280,7 @@ public final class Node {
     }
 
     private <T> CompletableFuture<T> future(Function<RawNode, T> question) {
-        var answer = new CompletableFuture<T>();
+        var answer = new LoopFuture<T>(runner);
         submit(Request.certain(core -> {
             try {
                 answer.complete(question.apply(core));
@@ -314,7 +323,8 @@ public final class Node {
      * Requests a read index. Without a leader, the node refuses it at once; it is safe to ask
      * again.
      *
-     * @param context identifies the read in the Ready that has the answer
+     * @param context identifies the read in the Ready that has the answer. <b>It must be unique,
+     *     also across restarts</b>: see {@link RawNode#readIndex}
      */
     public void readIndex(Bytes context, Consumer<? super ReadOutcome> outcome) {
         submit(Request.refusable(core -> outcome.accept(core.readIndex(context)),
@@ -371,12 +381,22 @@ public final class Node {
         }
     }
 
+    /**
+     * A future that completes on the loop once the node has stopped, and calls the handler no more.
+     * If an exception of the core or the handler has stopped the node, the future fails with it. The
+     * member must then restart from its disk.
+     */
+    public CompletableFuture<Void> stopped() {
+        return stopped.copy();
+    }
+
     private void run() {
-        boolean done = false;
+        runner.begin();
         try {
             mailbox.drain(batch, proposals.held());
             if (mailbox.isStopped()) {
                 dropAll();
+                stopped.complete(null);
             } else {
                 if (needsTime) {
                     raw.timeIs(clock.nanos(), clock.suspensions());
@@ -387,13 +407,14 @@ public final class Node {
                 status = raw.basicStatus();
                 transfers.tell(raw.takeTransferEnds());
             }
-            done = true;
+        } catch (Throwable failure) {
+            mailbox.stop();
+            mailbox.drain(batch, proposals.held());
+            dropAll();
+            stopped.completeExceptionally(failure);
+            throw failure;
         } finally {
-            if (!done) {
-                mailbox.stop();
-                mailbox.drain(batch, proposals.held());
-                dropAll();
-            }
+            runner.end();
         }
         boolean more = canHandOut() && raw.hasReady();
         if (mailbox.finishRun(more)) {

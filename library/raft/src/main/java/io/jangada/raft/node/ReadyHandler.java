@@ -9,8 +9,12 @@ import io.jangada.raft.model.Message;
 @FunctionalInterface
 public interface ReadyHandler {
     /**
-     * Performs {@code ready}. Called on the node's loop; must not block. In synchronous mode, the
-     * next one comes only after {@link Node#advance}.
+     * Performs {@code ready}. In synchronous mode, the next one comes only after
+     * {@link Node#advance}. An exception {@linkplain Node#stopped stops the node}.
+     *
+     * <p>Called on the node's loop. It may wait for the disk, but the node handles no message or
+     * tick meanwhile. If another thread does that work, only the loop may still touch a
+     * {@link io.jangada.raft.storage.MemoryStorage}.
      */
     void handle(Ready ready);
 
