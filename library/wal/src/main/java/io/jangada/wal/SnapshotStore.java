@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A directory of snapshot files with the names {@code <group>-<term>-<index>.snap} in hexadecimal.
- * A file gets its name only when it is complete and durable. The newest valid file counts. A
- * damaged one is renamed to {@code .broken} and reported. The log locks the directory.
+ * A file gets its name only when it is complete and durable. {@link #newest} renames a damaged file
+ * to {@code .broken}, and reports it. The log locks the directory.
  *
  * <p>Thread-safe: its state is the directory, which it lists only when it opens. Each writer and receiver belongs to one thread.
  */
@@ -60,7 +60,9 @@ public final class SnapshotStore implements AutoCloseable {
      * files.
      *
      * @param retainCount the number of files to keep for each group, at least 1: the newest
-     *     ones, in addition to those on hold
+     *     ones, in addition to those on hold. A new file may thus delete the one that the log's
+     *     last mark names. To prevent that, {@link #hold} the marked file. Or pass
+     *     {@link Integer#MAX_VALUE}, and call {@link #deleteBefore} after each durable mark
      */
     public static SnapshotStore open(Disk disk, Path directory, WalIdentity identity,
             int retainCount)
@@ -110,8 +112,24 @@ public final class SnapshotStore implements AutoCloseable {
     }
 
     /**
+     * The snapshot of {@code group} at {@code id}. To restart, pass the ID of the log's last
+     * {@linkplain Wal#mark mark}. Reads and verifies the whole file. Any thread that may block.
+     *
+     * @throws NoSuchFileException if there is no such snapshot
+     * @throws SnapshotDamagedException if the file is damaged; it keeps its name
+     * @throws WalIdentityException if the file belongs to another cluster
+     * @throws WalVersionException if the file has a format that this program cannot read
+     */
+    public SnapshotFile at(long group, EntryId id) throws IOException {
+        return verified(path(group, id));
+    }
+
+    /**
      * The newest valid snapshot of {@code group}; empty if there is none. Damaged files are
      * renamed. Reads whole files, so do not call it on an event loop.
+     *
+     * <p><b>To restart, use {@link #at} instead.</b> After a crash between a file and its mark, the
+     * newest file is ahead of the log, and the core refuses to start from the two.
      *
      * @throws WalIdentityException if a file belongs to another cluster
      * @throws WalVersionException if a file has a format that this program cannot read
@@ -236,7 +254,7 @@ public final class SnapshotStore implements AutoCloseable {
     /** Gives a received file its name, and {@linkplain #hold holds} it. */
     SnapshotFile commitReceived(SnapshotTemporary temporary, SnapshotHeader header, long contentId)
             throws IOException {
-        Path path = path(header);
+        Path path = path(header.group(), header.id());
         hold(path);
         boolean committed = false;
         try {
@@ -265,14 +283,14 @@ public final class SnapshotStore implements AutoCloseable {
         }
     }
 
-    private Path path(SnapshotHeader header) {
-        return directory.resolve(stem(header.group(), header.id()) + SUFFIX);
+    private Path path(long group, EntryId id) {
+        return directory.resolve(stem(group, id) + SUFFIX);
     }
 
     SnapshotFile commit(SnapshotTemporary temporary, SnapshotHeader header, long contentId)
             throws IOException {
         checkOpen();
-        Path path = path(header);
+        Path path = path(header.group(), header.id());
         SnapshotFile file = new SnapshotFile(disk, path, header, temporary.bytes(), contentId);
         try {
             temporary.commitAs(path);

@@ -247,6 +247,10 @@ public final class Wal implements Closeable {
      * Buffers a mark. If the group's log has the mark's entry, the entries after it stay.
      * Otherwise, the mark belongs to a snapshot that replaces the group's log.
      *
+     * <p>The snapshot must already be durable, because recovery drops the entries up to the mark.
+     * The core starts only if the commit index reaches the mark. So after the mark of a received
+     * snapshot, {@link #append} the hard state before you call {@link #force}.
+     *
      * @throws IllegalArgumentException if the mark is before the last one, or its membership is
      *     too large; nothing is buffered then
      * @throws WalFailedException if the log has failed

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param groups the recovered groups, in ascending order
  * @param cutBytes the size of the incomplete tail that was cut, which was never acknowledged; 0
  *     after a clean stop
- * @param isNew whether a new log was begun
+ * @param isNew whether a new log was begun. That is also so after a lost disk, and the member
+ *     must then not run under its old ID
  */
 public record WalRecovery(Wal wal, List<Group> groups, long cutBytes, boolean isNew) {
 

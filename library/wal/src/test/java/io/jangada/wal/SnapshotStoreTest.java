@@ -80,6 +80,26 @@ class SnapshotStoreTest {
     }
 
     @Test
+    void findsTheMarkedSnapshotBesideANewerOne() throws IOException {
+        write(open(), 1, ID, state(1));
+        write(open(), 1, new EntryId(2, 11), state(2));
+
+        assertThat(read(open().at(1, ID))).isEqualTo(state(1));
+    }
+
+    @Test
+    void noOtherSnapshotStandsInForTheMarkedOne() throws IOException {
+        SnapshotStore store = open();
+        write(store, 1, new EntryId(2, 9), state(1));
+        assertThatThrownBy(() -> store.at(1, ID)).isInstanceOf(NoSuchFileException.class);
+
+        Path damaged = write(store, 1, ID, state(2)).path();
+        disk.flipBit(damaged, 30, 0);
+        assertThatThrownBy(() -> store.at(1, ID)).isInstanceOf(SnapshotDamagedException.class);
+        assertThat(disk.exists(damaged)).isTrue();
+    }
+
+    @Test
     void deletingAGroupLeavesNoneOfItsFiles() throws IOException {
         SnapshotStore store = open();
         SnapshotFile other = write(store, 2, ID, state(1));
