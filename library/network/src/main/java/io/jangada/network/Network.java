@@ -40,6 +40,10 @@ public interface Network extends AutoCloseable {
      * calls {@link NetworkListener#unreachable}: once until the peer takes messages again, or each
      * time for an unknown peer.
      *
+     * <p><b>Pass a {@link Message.InstallSnapshot} to {@link #sendSnapshot} instead.</b> This method
+     * drops a message above the frame limit, 64 MiB by default, and reports no delivery. The leader
+     * would wait for that follower for ever.
+     *
      * @param group the group to which the message belongs
      */
     void send(long group, Message message);
@@ -61,8 +65,9 @@ public interface Network extends AutoCloseable {
      * @param message describes the snapshot; its own data is sent too, but is usually empty
      * @param source the state; it is read outside of the event loops, and always closed exactly
      *     once
-     * @param delivered receives the result exactly once: whether the peer has the whole
-     *     snapshot durably. A thread of the network calls it; it must not block
+     * @param delivered receives the result exactly once: whether the peer's sink has accepted the
+     *     whole snapshot. Pass it to the core's {@code reportSnapshot}. A thread of the network
+     *     calls it; it must not block
      */
     void sendSnapshot(long group, Message.InstallSnapshot message, SnapshotSource source,
             Consumer<Boolean> delivered);

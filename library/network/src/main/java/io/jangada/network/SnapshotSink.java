@@ -25,7 +25,9 @@ public interface SnapshotSink {
     void write(long position, Bytes part) throws IOException;
 
     /**
-     * Makes the content durable and hands it over, after all parts were written.
+     * Hands the content over, after all parts were written. The network does not pass the
+     * {@linkplain SnapshotOffer#header header} to {@link NetworkListener#receive}, so this method must
+     * give it to the core. Make the content durable either here, or when you save the core's Ready.
      *
      * @return whether the snapshot was accepted
      * @throws IOException if the content is damaged or cannot be made durable
