@@ -16,5 +16,6 @@
     <module>spring-webflux</module>
     <module>jetcd</module>
     <module>module-path</module>
+    <module>raft-loop</module>
   </modules>
 </project>

@@ -28,6 +28,8 @@ class PagesTest {
         "docs/library/directory-state.md, etcd/server/src/test/java/io/jangada/examples/CheckpointCounter.java",
         "docs/library/porting.md, etcd/server/src/test/java/io/jangada/examples",
         "examples/migration/README.md, examples/migration/src/main/java/example/JangadaCounter.java",
+        "docs/library/data-flow.md, examples/raft-loop/src/main/java/example/loop",
+        "library/network/README.md, examples/raft-loop/src/main/java/example/loop/Main.java",
         "docs/library/embedding-server.md, etcd/server/src/test/java/io/jangada/server/ServerTutorialTest.java",
         "docs/library/testkit.md, etcd/testkit/src/test/java/io/jangada/testkit/TestkitTutorialTest.java"})
     void everyBlockOnThePageIsInTheTest(String page, String source) throws IOException {
