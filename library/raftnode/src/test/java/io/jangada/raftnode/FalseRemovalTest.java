@@ -12,11 +12,13 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A removal counts only for its own group, and only until the member is added again. In virtual time. */
+@Tag("slow")
 class FalseRemovalTest {
     @Test
     void removalDoesNotHitALaterGroup() throws IOException {

@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls of {@link Membership} on member 2, while member 1 leads. */
+@Tag("slow")
 class ForwardedChangesTest {
     private static final Duration MOMENT = Duration.ofMillis(200);
 

@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three members, and disks that have no room for another segment of the log. */
+@Tag("slow")
 class FullDisksTest {
     private static final Path LOG = Path.of("/member/wal");
     /** This many writes fill several segments. */

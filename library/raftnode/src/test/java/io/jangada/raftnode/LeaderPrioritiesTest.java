@@ -10,9 +10,11 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One group, which member 1 leads at first. */
+@Tag("slow")
 class LeaderPrioritiesTest {
     private final Fleet fleet = Fleet.onThreeHosts(1).start();
     private final Cluster cluster = fleet.cluster;

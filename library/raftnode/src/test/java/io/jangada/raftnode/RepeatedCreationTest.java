@@ -9,11 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A program creates group 1, destroys it on some hosts, and creates it again. In virtual time. */
+@Tag("slow")
 class RepeatedCreationTest {
     private static final GroupConfig ALL = config(1, NEW, 1, 2, 3);
 

@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No late event undoes the repair of one of {@link ThreeVoters}. */
+@Tag("slow")
 class ReplacedMemberTest {
     private static final Path BINDINGS = Path.of("/member/wal", BindingsFile.NAME);
 

@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three hosts whose groups have fallen asleep. Member 1 leads group 1, on which the tests act. */
+@Tag("slow")
 class SleepTest {
     private static final int GROUPS = 6;
     private static final Duration WHILE = Duration.ofSeconds(5);

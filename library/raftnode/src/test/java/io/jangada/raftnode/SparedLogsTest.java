@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Host 1 has founded group 1 alone, and has added hosts 2 and 3. While those are down, it loses its disk. Hosts 4 and 5 prove that through
  * group 2, which spares group 1. In virtual time.
  */
+@Tag("slow")
 class SparedLogsTest {
     private final Hosts hosts = new Hosts(5);
 
