@@ -90,7 +90,8 @@ public interface Network extends AutoCloseable {
 
     /**
      * Removes a peer with its queue and its connections in both directions. The network refuses
-     * this peer until it is added again, even if it was unknown before.
+     * this peer until it is added again, even if it was unknown before. The network keeps that in
+     * memory only, so a restart ends the refusal.
      */
     void removePeer(long peer);
 

@@ -83,7 +83,7 @@ public final class SnapshotFile {
 
     /**
      * The raw bytes of a snapshot file. They are read in order and verified on the way. They stay
-     * readable while this is open, even if the store deletes the file. For one thread.
+     * readable while this is open, even if the store deletes the file. For one thread at a time.
      */
     public static final class Raw implements Closeable {
         private final DiskFile file;

@@ -55,8 +55,9 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
 
     /**
-     * Verifies the whole file, makes it durable and gives it its name. The store keeps it until
-     * {@link SnapshotStore#release}.
+     * Verifies the whole file, makes it durable and gives it its name. The store then
+     * {@linkplain SnapshotStore#hold holds} it. Release it even if the core ignores the snapshot;
+     * otherwise the store never deletes it.
      *
      * @throws SnapshotDamagedException if the file is damaged, incomplete, or not the announced
      *     snapshot; it is deleted then

@@ -8,7 +8,7 @@ package io.jangada.raft.model;
  * @param id the last entry that the state includes
  * @param confState the membership at that entry
  * @param data the state itself; empty if the application moves it outside of the core, like
- *     RaftNode, which streams it
+ *     RaftHost, which streams it
  */
 public record Snapshot(EntryId id, ConfState confState, Bytes data) {
 
