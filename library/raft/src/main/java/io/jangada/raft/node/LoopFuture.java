@@ -6,10 +6,11 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A future that a node's loop completes. If that loop waits for it, or for a stage that depends on
- * it, the future throws instead of causing a deadlock. Thread-safe.
+ * A future that a node's loop completes. If the node's own run waits for it, the future throws
+ * instead of causing a deadlock. Dependent stages have no such check, because other threads may
+ * complete them. Thread-safe.
  */
-final class LoopFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+final class LoopFuture<T> extends CompletableFuture<T> {
 
     /** The thread that runs a node at this moment. */
     static final class Runner {
@@ -41,11 +42,6 @@ final class LoopFuture<T extends @Nullable Object> extends CompletableFuture<T> 
     public T get() throws InterruptedException, ExecutionException {
         refuseDeadlock();
         return super.get();
-    }
-
-    @Override
-    public <U extends @Nullable Object> CompletableFuture<U> newIncompleteFuture() {
-        return new LoopFuture<>(runner);
     }
 
     private void refuseDeadlock() {

@@ -36,8 +36,10 @@ import java.util.function.LongSupplier;
  * exception of the core or the handler {@linkplain #stopped stops the node}, and propagates out of
  * the loop's task.
  *
- * <p>Only the loop completes this class's futures, so it must not wait for one. If a handler or a
- * callback calls {@code join()} or {@code get()} too early, it gets an IllegalStateException.
+ * <p>Only the loop completes this class's futures, so no task on the loop may wait for one. The node
+ * detects the commonest case: a handler or a callback that calls {@code join()} or {@code get()} on
+ * an incomplete result of {@link #applyConfChange} or {@link #fullStatus} gets an
+ * IllegalStateException.
  */
 public final class Node {
     /** The fields down to {@code slotTaken} belong to the loop. */
@@ -55,7 +57,7 @@ public final class Node {
     private final Mailbox mailbox;
     private final Runnable run = this::run;
     private final LoopFuture.Runner runner = new LoopFuture.Runner();
-    private final CompletableFuture<Void> stopped = new LoopFuture<>(runner);
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     /** Written by the loop after each run; read by any thread. */
     private volatile BasicStatus status;
@@ -408,10 +410,7 @@ public final class Node {
                 transfers.tell(raw.takeTransferEnds());
             }
         } catch (Throwable failure) {
-            mailbox.stop();
-            mailbox.drain(batch, proposals.held());
-            dropAll();
-            stopped.completeExceptionally(failure);
+            fail(failure);
             throw failure;
         } finally {
             runner.end();
@@ -419,6 +418,16 @@ public final class Node {
         boolean more = canHandOut() && raw.hasReady();
         if (mailbox.finishRun(more)) {
             loop.execute(run);
+        }
+    }
+
+    private void fail(Throwable failure) {
+        mailbox.stop();
+        mailbox.drain(batch, proposals.held());
+        try {
+            dropAll();
+        } finally { // A callback may throw too.
+            stopped.completeExceptionally(failure);
         }
     }
 

@@ -60,6 +60,20 @@ final class NodeFailureTest {
     }
 
     @Test
+    void aCallbackThatThrowsTooDoesNotHideTheFailure() {
+        var failure = new IllegalStateException("the disk has failed");
+        node.propose(Bytes.EMPTY, outcome -> {
+            throw new UnsupportedOperationException();
+        });
+
+        assertThatThrownBy(() -> handleAReadyWith(() -> {
+            throw failure;
+        })).isInstanceOf(UnsupportedOperationException.class);
+
+        assertThatThrownBy(() -> node.stopped().getNow(null)).cause().isSameAs(failure);
+    }
+
+    @Test
     void aStopCompletesOnTheLoop() {
         node.stopped().cancel(false);
         node.stop();
@@ -76,12 +90,12 @@ final class NodeFailureTest {
     }
 
     @Test
-    void aHandlerCannotWaitForAnyFutureOfItsNode() {
+    void aHandlerMayWaitForALaterStageButNotForTheStatus() {
+        var onAnotherThread = node.fullStatus().thenCompose(status -> new CompletableFuture<>());
+
         handleAReadyWith(() -> {
-            for (CompletableFuture<?> future : List.of(node.fullStatus(), node.stopped(),
-                    node.applyConfChange(ADD).thenApply(ConfState::voters))) {
-                assertThatThrownBy(future::get).isInstanceOf(IllegalStateException.class);
-            }
+            assertThatThrownBy(node.fullStatus()::get).isInstanceOf(IllegalStateException.class);
+            assertMayWaitFor(onAnotherThread);
             node.stop();
         });
 
@@ -101,10 +115,13 @@ final class NodeFailureTest {
     @Test
     void aThreadThatHasRunTheLoopEarlierMayWait() {
         handleAReadyWith(() -> {});
-        CompletableFuture<ConfState> changed = node.applyConfChange(ADD);
 
-        // An interrupt ends the wait that get() has begun.
+        assertMayWaitFor(node.applyConfChange(ADD));
+    }
+
+    /* An interrupt ends the wait that get() has begun. */
+    private static void assertMayWaitFor(CompletableFuture<?> future) {
         Thread.currentThread().interrupt();
-        assertThatThrownBy(changed::get).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(future::get).isInstanceOf(InterruptedException.class);
     }
 }
