@@ -42,7 +42,7 @@ public final class Main {
     private static void run(Options options) throws IOException, SnapshotOutOfDateException {
         var http = HttpServer
                 .create(new InetSocketAddress(options.http().host(), options.http().port()), 0);
-        var network = new TcpNetwork(new TcpIdentity(Options.CLUSTER, options.id()),
+        var network = new TcpNetwork(new TcpIdentity(options.cluster(), options.id()),
                 List.of(options.address()), TcpLimits.DEFAULTS, TcpRuntime.standalone());
         ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
         try (var loop = new RaftLoop(options, new FileDisk(), network, thread,

@@ -11,12 +11,11 @@ import java.util.List;
 import java.util.Locale;
 
 /** The command line of one member. The founders get their IDs by their position, from 1. */
-record Options(long id, Path data, HostPort address, HostPort http, Start start,
+record Options(long cluster, long id, Path data, HostPort address, HostPort http, Start start,
         List<Peer> founders, boolean trace) {
 
     static final String ID = "[1-9]\\d{0,17}";
-    static final long CLUSTER = 7;
-    private static final String USAGE = "usage: [--trace] ID DIRECTORY PEER_ADDRESS HTTP_ADDRESS"
+    private static final String USAGE = "usage: [--trace] CLUSTER_ID ID DIRECTORY PEER_ADDRESS HTTP_ADDRESS"
             + " (bootstrap PEER_ADDRESS... | join | restart)";
 
     /** A member bootstraps or joins once in its life. */
@@ -27,12 +26,11 @@ record Options(long id, Path data, HostPort address, HostPort http, Start start,
     static Options parse(String... arguments) {
         var words = new ArrayList<>(List.of(arguments));
         boolean trace = words.remove("--trace");
-        require(words.size() >= 5
-                && words.get(4).matches(words.size() > 5 ? "bootstrap" : "join|restart"), USAGE);
-        require(words.get(0).matches(ID), "the ID is '" + words.get(0) + "', but must match " + ID);
-        long id = Long.parseLong(words.get(0));
+        require(words.size() >= 6
+                && words.get(5).matches(words.size() > 6 ? "bootstrap" : "join|restart"), USAGE);
+        long id = number(words.get(1));
         var founders = new ArrayList<Peer>();
-        for (String founder : words.subList(5, words.size())) {
+        for (String founder : words.subList(6, words.size())) {
             long member = founders.size() + 1L;
             var add = new Command("founder", Command.MEMBERS + member,
                     Bytes.utf8(address(founder).toString()));
@@ -40,8 +38,14 @@ record Options(long id, Path data, HostPort address, HostPort http, Start start,
         }
         require(founders.isEmpty() || id <= founders.size(),
                 "member " + id + " is not among the " + founders.size() + " founders");
-        return new Options(id, Path.of(words.get(1)), address(words.get(2)), address(words.get(3)),
-                Start.valueOf(words.get(4).toUpperCase(Locale.ROOT)), List.copyOf(founders), trace);
+        return new Options(number(words.get(0)), id, Path.of(words.get(2)), address(words.get(3)),
+                address(words.get(4)), Start.valueOf(words.get(5).toUpperCase(Locale.ROOT)),
+                List.copyOf(founders), trace);
+    }
+
+    private static long number(String id) {
+        require(id.matches(ID), "the ID is '" + id + "', but must match " + ID);
+        return Long.parseLong(id);
     }
 
     static HostPort address(String text) {
@@ -52,13 +56,14 @@ record Options(long id, Path data, HostPort address, HostPort http, Start start,
     }
 
     WalIdentity identity() {
-        return new WalIdentity(CLUSTER, id);
+        return new WalIdentity(cluster, id);
     }
 
     /* An empty directory may be new or wiped, and only the operator knows which. */
     void checkStart(boolean hasLog) {
         require(hasLog || start != Start.RESTART, data + " has no log. If member " + id
-                + " has lost its data, remove it, and add a member with a new ID");
+                + " has ever had one, remove it, and add a member with a new ID."
+                + " Otherwise repeat its first start, with bootstrap or join");
         require(!hasLog || start == Start.RESTART, data + " has a log already: use restart");
     }
 

@@ -77,8 +77,10 @@ final class Processes implements AutoCloseable {
     }
 
     Process start(long id, String how) throws IOException {
-        var command = new ArrayList<>(List.of("./member", String.valueOf(id), data() + "/" + id,
-                peerAddress(id), "127.0.0.1:" + (port + id)));
+        Path file = data().resolve("cluster-id");
+        String cluster = Files.exists(file) ? Files.readString(file).strip() : "7";
+        var command = new ArrayList<>(List.of("./member", cluster, String.valueOf(id),
+                data() + "/" + id, peerAddress(id), "127.0.0.1:" + (port + id)));
         command.addAll(List.of(how.split(" ")));
         return run("member" + id, command);
     }

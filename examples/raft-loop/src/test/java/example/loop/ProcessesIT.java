@@ -180,6 +180,35 @@ class ProcessesIT {
 
     @Test
     @Tag("thorough")
+    void aNewClusterRefusesALeftoverMember() throws Exception {
+        Process old = members.run("cluster", List.of("./cluster"));
+        members.retry(1, "PUT", "/keys/pear", "ripe");
+        members.start(4, "join");
+        members.retry(1, "PUT", "/members/4", members.peerAddress(4));
+        members.retry(4, "GET", "/keys/pear", "");
+        old.destroy();
+        old.waitFor();
+        Files.move(members.data(), members.data().resolveSibling("old"));
+        Files.createDirectory(members.data());
+
+        members.run("cluster", List.of("./cluster"));
+
+        Processes.await("a refusal",
+                () -> members.output("member4").contains("is not this member's cluster"));
+        assertEquals(Response.ABSENT, members.retry(1, "GET", "/keys/pear", ""));
+    }
+
+    @Test
+    @Tag("thorough")
+    void theScriptFailsIfItsMembersHaveLostTheirData() throws Exception {
+        Files.writeString(Files.createDirectory(members.data()).resolve("cluster-id"), "7");
+
+        assertEquals(1, members.run("cluster", List.of("./cluster")).waitFor());
+        assertTrue(members.output("cluster").contains("has no log"), members.output("cluster"));
+    }
+
+    @Test
+    @Tag("thorough")
     void badInputGetsAnErrorAndHarmsNothing() throws Exception {
         assertEquals(1, members.start(1, "restart").waitFor());
         assertTrue(members.output("member1").contains("has no log"), members.output("member1"));

@@ -74,7 +74,7 @@ final class VirtualCluster {
 
     void start(long id, String how) {
         Options options = Options
-                .parse((id + " data " + address(id) + " http:1 " + how).split(" "));
+                .parse(("7 " + id + " data " + address(id) + " http:1 " + how).split(" "));
         Executor thread = task -> tasks.add(() -> runAs(id, task));
         Network network = hub.join(id, tasks::add);
         try {

@@ -4,7 +4,8 @@ package io.jangada.network.tcp;
 /**
  * The identity of a member, which both ends of a connection check. Immutable.
  *
- * @param clusterId the cluster's ID; members of different clusters refuse each other
+ * @param clusterId the cluster's ID; members of different clusters refuse each other. Give each new
+ *     cluster a new ID, or a leftover member of an earlier one could replace its log
  * @param memberId this member's ID; never 0
  */
 public record TcpIdentity(long clusterId, long memberId) {
