@@ -23,7 +23,8 @@ import java.util.random.RandomGenerator;
  *     electionTimeoutTicks, the member is the last choice, but still prevents a group without a
  *     leader
  * @param appliedIndex the last index that the state machine has already applied; 0 to apply
- *     everything after the snapshot
+ *     everything after the snapshot. The core skips the membership changes up to this index too, so
+ *     the storage's initial {@code ConfState} must include them
  * @param asyncStorageWrites whether the caller writes through {@link Ready#storageAppend} and
  *     {@link Ready#storageApply}
  * @param maxMessageBytes the size of the encoded entries in one append; 0 for one entry at a

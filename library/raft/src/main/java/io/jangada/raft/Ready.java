@@ -94,7 +94,7 @@ public final class Ready {
      * Entries to apply, in order. Skip a normal entry without data: the leader has appended it at its
      * election, or in place of a membership change that it refused. Pass each membership change to
      * {@link RawNode#applyConfChange}, including those of {@link RawNode#bootstrap}. After a restart,
-     * the entries after the snapshot come again, unless {@link RaftConfig#appliedIndex} covers them.
+     * the entries after the snapshot come again.
      */
     public List<Entry> committedEntries() {
         return committedEntries;

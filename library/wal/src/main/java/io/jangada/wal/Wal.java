@@ -249,7 +249,8 @@ public final class Wal implements Closeable {
      *
      * <p>The snapshot must already be durable, because recovery drops the entries up to the mark.
      * The core starts only if the commit index reaches the mark. So after the mark of a received
-     * snapshot, {@link #append} the hard state before you call {@link #force}.
+     * snapshot, {@link #append} the hard state before you call {@link #force}. That append must fit
+     * into {@link WalConfig#batchBytesMax}, or the log forces the mark alone first.
      *
      * @throws IllegalArgumentException if the mark is before the last one, or its membership is
      *     too large; nothing is buffered then

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * Runs one group, and alone drives its core.
  *
  * <p>{@link #step} takes each {@link GroupEvent}, and gives it to the parts that it concerns. {@link #handle} carries out what the
- * core hands out, and {@link #perform} what the parts hand out. The parts import neither each other nor the core's queues. Belongs to the node
+ * core hands out, and {@link #perform} what the parts hand out. The parts do not know the core's queues (ADR 35). Belongs to the node
  * loop.
  */
 final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, CoreView {
