@@ -272,12 +272,13 @@ final class RaftLog {
     }
 
     /**
-     * Whether an entry in (applied, committed] is a change of membership. Reads the log in pages.
+     * Whether an entry in (applied, committed] may be a change of membership. Reads the log in pages.
      */
     boolean hasUnappliedConfChange() {
         long from = nextConfChange(applied + 1);
         while (from <= committed) {
-            if (!maybeLoad(from)) {
+            // The application may have compacted applied entries while its advance is still queued.
+            if (from < firstIndex() || !maybeLoad(from)) {
                 return true;
             }
             List<Entry> page = entriesForScan(from);

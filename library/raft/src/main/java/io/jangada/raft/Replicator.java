@@ -40,9 +40,19 @@ final class Replicator {
     void broadcastAppend(Empty empty) {
         for (long peer : raft.tracker().ids()) {
             if (peer != raft.id()) {
-                sendAppend(peer, empty);
+                sendAppend(peer, needsOnlyEntries(peer) ? Empty.SKIP : empty);
             }
         }
+    }
+
+    /*
+     * While the storage holds a lagging peer's entries back, each proposal and each commit would send it the same empty append. One for each
+     * heartbeat is enough to notice lost messages.
+     */
+    private boolean needsOnlyEntries(long peer) {
+        Progress progress = raft.progress(peer);
+        return progress != null && progress.next() <= raft.log().lastIndex()
+                && !progress.canBumpCommit(raft.log().committed());
     }
 
     /**
