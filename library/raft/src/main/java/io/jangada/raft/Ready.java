@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <li>Save the {@link #snapshot}, then the {@link #entries} and the {@link #hardState}, so that a
  * crash keeps all three or none. With Jangada's {@code Wal}, make the snapshot's file durable, and
  * call {@code mark} and {@code append}. If {@link #mustSync} is true, call {@code force}.
- * <li>Give the same data to the core's storage, in the same order.
+ * <li>Give the snapshot, and then the entries, to the core's storage. The core reads the hard state
+ * there only when it starts.
  * <li>Send the {@link #messages}. A leader may send before it has saved (Raft thesis 10.2.1).
  * <li>Load the snapshot into the state machine, and apply the {@link #committedEntries}.
  * <li>Serve the {@link #readStates} whose index is applied, and keep the others for later.

@@ -265,6 +265,10 @@ public final class Node {
      * this before {@link #advance}. The change takes effect after the handler has returned, so the
      * handler must not wait for the result.
      *
+     * <p><b>A snapshot must have the membership at its index</b>, or the member restarts with the
+     * wrong quorum. If you take the membership from this result, take the snapshot at the start of
+     * the next Ready, not in this one.
+     *
      * @return the new membership, completed on the loop. It fails with an
      *     IllegalArgumentException if the change does not fit, or with a
      *     {@link NodeStoppedException}
@@ -386,10 +390,10 @@ public final class Node {
     /**
      * A future that completes on the loop once the node has stopped, and calls the handler no more.
      * If an exception of the core or the handler has stopped the node, the future fails with it. The
-     * member must then restart from its disk.
+     * member must then restart from its disk. All callers share this future, so do not complete it.
      */
     public CompletableFuture<Void> stopped() {
-        return stopped.copy();
+        return stopped;
     }
 
     private void run() {

@@ -75,7 +75,7 @@ final class NodeFailureTest {
 
     @Test
     void aStopCompletesOnTheLoop() {
-        node.stopped().cancel(false);
+        assertThat(node.stopped()).as("one future for all calls").isSameAs(node.stopped());
         node.stop();
         assertThat(node.stopped()).isNotDone();
 
