@@ -6,7 +6,9 @@ Members start once before their volumes are mounted, or without the storage of t
 Some then repeat the start without the volume, and find the wrong directory as they left it.
 
 The guards. Without any one of them TLC finds a recorded loss on a directory that has lost nothing:
-  provisional  A peer keeps the old run while the new one waits for its first repair.
+  provisional  A peer keeps the old run while the new one is provisional.
+  stored       The directory stores that it is provisional. A look at its groups would miss one that is still opening.
+  since        It is provisional if it has not voted since its last loss. An earlier vote beside another empty directory changes nothing.
   excuse       A peer that admits its own loss is no witness of another's.
   doubt        Nor is a peer whose own run the member does not accept.
   sender       An answer names its run. The member doubts a peer that has restarted, until it has that run's report.
@@ -26,27 +28,30 @@ CONSTANTS
     Repairs,  \* whether a leader may repair them meanwhile
     Guards
 
-ASSUME Guards \subseteq {"provisional", "excuse", "doubt", "sender", "state"}
+ASSUME Guards \subseteq {"provisional", "stored", "since", "excuse", "doubt", "sender", "state"}
 
 VARIABLES
     run,       \* 1 at first, 2 while something is missing, and 3 after that; 4 on the wrong directory again
     missing,   \* "nothing", "volume" or "state"
     disk,      \* for each member, its "true" directory and the "empty" one
+    opening,   \* the members whose host runs, while their state machine is still opening
     answered,  \* the peers that have recorded each member's run
     outdated,  \* the peers that have restarted since each member accepted their last report
     repaired   \* history, which no member reads
 
-vars == <<run, missing, disk, answered, outdated, repaired>>
+vars == <<run, missing, disk, opening, answered, outdated, repaired>>
 
 None == 0
-Directory(first, peers) == [runs |-> {first}, lostRuns |-> {}, hasLoss |-> FALSE, known |-> [p \in Members |-> peers]]
+Directory(first, peers) == [runs |-> {first}, lostRuns |-> {}, hasLoss |-> FALSE, isProvisional |-> FALSE,
+                            hasVoted |-> peers # None, known |-> [p \in Members |-> peers]]
 Place(m) == IF missing[m] = "volume" THEN "empty" ELSE "true"
 Dir(m) == disk[m][Place(m)]
 
 IsMajority(S) == 2 * Cardinality(S) > Cardinality(Members)
-Votes(m) == ~Dir(m).hasLoss /\ missing[m] # "state" /\ IsMajority(answered[m] \cup {m})
+Votes(m) == m \notin opening /\ ~Dir(m).hasLoss /\ missing[m] # "state" /\ IsMajority(answered[m] \cup {m})
 
-AdmitsLoss(m, p) == Dir(m).hasLoss /\ Dir(p).known[m] \in Dir(m).lostRuns
+IsProvisional(m) == IF "stored" \in Guards THEN Dir(m).isProvisional ELSE Dir(m).hasLoss /\ m \notin opening
+AdmitsLoss(m, p) == IsProvisional(m) /\ Dir(p).known[m] \in Dir(m).lostRuns
 MayFollow(m, p) ==
     \/ Dir(p).known[m] \in Dir(m).runs \cup Dir(m).lostRuns \cup {None}
     \/ "excuse" \in Guards /\ AdmitsLoss(p, m)
@@ -54,11 +59,12 @@ MayFollow(m, p) ==
 Init ==
     /\ run = [m \in Members |-> 1] /\ missing = [m \in Members |-> "nothing"]
     /\ disk = [m \in Members |-> [true |-> Directory(1, 1), empty |-> Directory(2, None)]]
-    /\ answered = [m \in Members |-> Members \ {m}] /\ repaired = {}
+    /\ answered = [m \in Members |-> Members \ {m}] /\ opening = {} /\ repaired = {}
     /\ outdated = [m \in Members |-> {}]
 
 Start(m, number, what) ==
     /\ m \in Late /\ run[m] = number - 1 /\ run' = [run EXCEPT ![m] = number]
+    /\ opening' = opening \cup {m}
     /\ missing' = [missing EXCEPT ![m] = what] /\ answered' = [answered EXCEPT ![m] = {}]
     /\ outdated' = [p \in Members |-> IF p = m THEN {}
                                       ELSE IF m \in Twice /\ Dir(p).known[m] # None /\ MayFollow(m, p) THEN outdated[p] \cup {m}
@@ -81,36 +87,45 @@ StartWrongAgain(m) ==
     /\ m \in Twice \ repaired /\ 2 \notin disk[m].true.runs
     /\ Start(m, 4, "volume") /\ disk' = [disk EXCEPT ![m].empty.runs = @ \cup {4}]
 
+\* Class: GroupRecovery
+Open(m) == m \in opening /\ opening' = opening \ {m} /\ UNCHANGED <<run, missing, disk, answered, outdated, repaired>>
+
+\* Class: VotingRight
+Vote(m) ==
+    /\ Votes(m) /\ disk' = [disk EXCEPT ![m][Place(m)].hasVoted = TRUE]
+    /\ UNCHANGED <<run, missing, opening, answered, outdated, repaired>>
+
 \* The first report of a run may arrive after its answers, which use the other member's connection.
 \* Class: PromiseLedger
 Hear(p, m) ==
     /\ m \in outdated[p] /\ outdated' = [outdated EXCEPT ![p] = @ \ {m}]
-    /\ UNCHANGED <<run, missing, disk, answered, repaired>>
+    /\ UNCHANGED <<run, missing, disk, opening, answered, repaired>>
 
 \* Class: PromiseLedger
 Accept(p, m) ==
     /\ m \notin outdated[p] /\ MayFollow(m, p) /\ ("provisional" \in Guards => ~AdmitsLoss(m, p))
     /\ disk' = [disk EXCEPT ![p][Place(p)].known[m] = run[m]]
     /\ answered' = [answered EXCEPT ![m] = @ \cup {p}]
-    /\ UNCHANGED <<run, missing, outdated, repaired>>
+    /\ UNCHANGED <<run, missing, opening, outdated, repaired>>
 
 \* Class: Witnesses
 RecordLoss(m, p) ==
     /\ ~MayFollow(m, p)
     /\ "doubt" \in Guards => IF p \in outdated[m] THEN "sender" \notin Guards ELSE MayFollow(p, m)
-    /\ disk' = [disk EXCEPT ![m][Place(m)].hasLoss = TRUE, ![m][Place(m)].lostRuns = @ \cup {Dir(p).known[m]}]
-    /\ UNCHANGED <<run, missing, answered, outdated, repaired>>
+    /\ disk' = [disk EXCEPT ![m][Place(m)].hasLoss = TRUE, ![m][Place(m)].lostRuns = @ \cup {Dir(p).known[m]},
+                            ![m][Place(m)].isProvisional = "since" \in Guards \/ ~Dir(m).hasVoted]
+    /\ UNCHANGED <<run, missing, opening, answered, outdated, repaired>>
 
 \* Class: Rejoin
 Repair(m) ==
-    /\ Repairs /\ Dir(m).hasLoss
+    /\ Repairs /\ Dir(m).hasLoss /\ m \notin opening
     /\ IsMajority({p \in Members : Votes(p) /\ (Place(p) = "true" \/ p \in repaired)})
-    /\ disk' = [disk EXCEPT ![m][Place(m)].hasLoss = FALSE]
+    /\ disk' = [disk EXCEPT ![m][Place(m)].hasLoss = FALSE, ![m][Place(m)].isProvisional = FALSE]
     /\ repaired' = repaired \cup {m}
-    /\ UNCHANGED <<run, missing, answered, outdated>>
+    /\ UNCHANGED <<run, missing, opening, answered, outdated>>
 
 Next == \E m \in Members :
-    \/ StartEmpty(m) \/ StartWithoutState(m) \/ StartWhole(m) \/ StartWrongAgain(m) \/ Repair(m)
+    \/ StartEmpty(m) \/ StartWithoutState(m) \/ StartWhole(m) \/ StartWrongAgain(m) \/ Open(m) \/ Vote(m) \/ Repair(m)
     \/ \E p \in Members \ {m} : Hear(p, m) \/ Accept(p, m) \/ RecordLoss(m, p)
 
 Spec == Init /\ [][Next]_vars /\ WF_vars(Next)
@@ -125,6 +140,9 @@ witness again. The other member then needs a repair too.
 NoFalseLoss == \A m \in Members \ repaired : ~disk[m].true.hasLoss
 
 AnEmptyDirectoryIsNoticed == \A m \in Members \ repaired : Place(m) = "empty" => Dir(m).hasLoss \/ answered[m] \subseteq Late
+
+(* Its peers keep the old run, so they would not notice if it lost these votes and returned to the old directory. *)
+NoProvisionalRunVotes == \A m \in Members : Votes(m) => ~IsProvisional(m)
 
 AllVoteAgain == <>[](\A m \in Members : Votes(m))
 ================================================================================

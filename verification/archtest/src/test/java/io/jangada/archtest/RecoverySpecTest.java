@@ -252,6 +252,7 @@ class RecoverySpecTest {
             Binding;      abstain;     OneLeaderATerm is violated
             Binding;      report;      APromotedLogVotes is violated
             Witness;      provisional; NoFalseLoss is violated
+            Witness;      stored;      NoFalseLoss is violated
             Witness;      excuse;      NoFalseLoss is violated
             Witness;      doubt;       NoFalseLoss is violated
             Witness;      state;       NoFalseLoss is violated
@@ -289,6 +290,28 @@ class RecoverySpecTest {
                 "");
         assertThat(check("Witness", model)).contains(HOLDS);
         assertThat(check("Witness", without(model, "sender"))).contains("NoFalseLoss is violated");
+    }
+
+    /** Both look simpler: "provisional" as "has never voted", and a mark only for the groups that the stranger runs. */
+    @ParameterizedTest
+    @CsvSource({"Witness, since, NoFalseLoss", "StrayLogs, unmet, NoStrayLogIsContinued"})
+    void theObviousRulesAreWrong(String name, String guard, String broken) throws Exception {
+        assertThat(check(name, without(model(name + ".cfg"), guard)))
+                .contains("Invariant " + broken + " is violated");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            narrow; Late = {a}, Reinstalled = TRUE;                   NoTrueLogIsMarked
+            spare;  Members = {a,b}, Successors = {d}, Outsiders = {}; NoStrayLogIsContinued
+            """)
+    void strangerMarksNeitherTooManyLogsNorTooFew(String guard, String constants, String broken)
+            throws Exception {
+        String model = with(model("StrayLogs.cfg"), constants);
+
+        assertThat(check("StrayLogs", model)).contains(HOLDS);
+        assertThat(check("StrayLogs", without(model, guard)))
+                .contains("Invariant " + broken + " is violated");
     }
 
     @Test
