@@ -102,7 +102,7 @@ Command(l) ==
     /\ UNCHANGED <<term, commit, applied, leads, acked, lost, logId, committed>>
 
 (* The leader cannot choose which process of A gets its entries. *)
-\* Class: Acknowledgements
+\* Class: PeerLog
 Replicate(l, p) ==
     LET counts == Counts(l, p) \/ (p \in lost /\ ~View(l).votes /\ View(l).token = p) IN
     /\ l \in leads /\ MemberOf(p) # MemberOf(l) /\ term[p] <= term[l] /\ commit[p] <= Len(log[l])

@@ -33,7 +33,7 @@ Answer(h, p) ==
     /\ differing' = IF p \in started /\ list[p] # list[h] THEN differing \cup {<<h, p>>} ELSE differing
     /\ UNCHANGED <<list, started, votes>>
 
-\* Class: PeerRecovery
+\* Class: MessageFilter
 Vote(h, p) ==
     /\ {<<h, p>>, <<p, h>>} \subseteq answered
     /\ "voter" \in Guards => <<p, h>> \notin differing

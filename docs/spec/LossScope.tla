@@ -97,7 +97,7 @@ DeclareNew(h) ==
     /\ UNCHANGED <<past, losses, committed, forked>>
 
 (* A quorum elects l, and commits an entry. *)
-\* Class: PeerRecovery
+\* Class: MessageFilter
 Commit(l, g, kind) == \E Q \in Quorums(l, g) :
     /\ log[l][g] < LogMax
     /\ kind = "move" => Voters(l, g) # Successors

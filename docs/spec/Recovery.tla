@@ -158,7 +158,7 @@ Win(m) ==
     /\ UNCHANGED <<state, applied, acked, world, changes, committed>>
 
 (* The follower takes the leader's log and commit index, and answers. It applies the entries later. *)
-\* Class: Acknowledgements
+\* Class: MessageFilter
 Replicate(l, m) ==
     LET term == disk[l].term
         log == disk[l].log

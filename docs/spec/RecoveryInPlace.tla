@@ -55,7 +55,7 @@ Newest(lineage) == Max({0} \cup {r.gen : r \in lineage})
 Standing(lineage) == {r \in lineage : \A other \in lineage : Id(r) \notin other.replaces}
 Admits(lineage, gen) == IF Cardinality(Standing(lineage)) > 1 /\ "rival" \in Guards THEN gen > Newest(lineage) ELSE gen >= Newest(lineage)
 
-(* Fence.incoming. *)
+(* Fence.Terms. *)
 Hears(m, from) == Runs(m) /\ Admits(known[m], Gen(from)) /\ (Gen(m) = Gen(from) \/ "range" \notin Guards)
 
 (* Each generation begins with a leader, and then has up to TermMax elections or moves. *)

@@ -139,6 +139,11 @@ public final class MicrometerMetrics implements RaftMetrics {
         meters(group).installed().increment();
     }
 
+    @Override
+    public void messageFiltered(long group, String reason) {
+        registry.counter("jangada.messages.filtered", tags.and("reason", reason)).increment();
+    }
+
     private GroupMeters meters(long group) {
         GroupMeters known = groups.get(group);
         if (known != null) {

@@ -82,6 +82,17 @@ class MicrometerMetricsTest {
     }
 
     @Test
+    void filteredMessagesAreCountedByReason() {
+        var metrics = new MicrometerMetrics(registry);
+        metrics.messageFiltered(1, "backlog");
+        metrics.messageFiltered(2, "backlog");
+        metrics.messageFiltered(2, "refused-run");
+
+        assertThat(registry.get("jangada.messages.filtered").tags("reason", "backlog").counter()
+                .count()).isEqualTo(2);
+    }
+
+    @Test
     void gaugesFollowTheLatestNodeOfAGroup() {
         var metrics = new MicrometerMetrics(registry);
         try (var cluster = RaftCluster.start(1, 1, Echo::new, MemoryStateMachine::new)) {

@@ -8,7 +8,7 @@ import java.time.Duration;
  * and must not block this loop. All groups of a host call it from the same loops. By default, every
  * method does nothing. The host's {@link Clock} measures the durations.
  *
- * <p>Java Flight Recorder records the same measurements as events named {@code jangada.*}, if a
+ * <p>Java Flight Recorder records proposals, fsyncs, leader changes and snapshots as events named {@code jangada.*}, if a
  * recording enables them.
  */
 public interface RaftMetrics {
@@ -65,4 +65,12 @@ public interface RaftMetrics {
 
     /** A snapshot from the leader has replaced the state. Apply loop. */
     default void snapshotInstalled(long group, long index) {}
+
+    /**
+     * The member has dropped a Raft message of a peer, or has removed a part that must not count. Some of that is normal while members
+     * start or recover. A network thread calls this method.
+     *
+     * @param reason a short name, such as {@code refused-run}. docs/internals/protocol.md lists them; later releases may add more
+     */
+    default void messageFiltered(long group, String reason) {}
 }

@@ -3,6 +3,7 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.model.Message;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +52,24 @@ class MetricsTest {
         public void snapshotInstalled(long group, long index) {
             installed.add(index);
         }
+    }
+
+    @Test
+    void metricsNameTheReasonForADroppedMessage() throws Exception {
+        Cluster cluster = new Cluster(1, group -> group);
+        List<String> reasons = new ArrayList<>();
+        cluster.metrics(1, new RaftMetrics() {
+            @Override
+            public void messageFiltered(long group, String reason) {
+                reasons.add(group + " " + reason);
+            }
+        });
+        cluster.start(1, GroupStart.NEW);
+        cluster.awaitLeader();
+
+        cluster.node(1).running().gate().receive(new Message.Heartbeat(2, 1, 9, 0, 0));
+
+        assertThat(reasons).containsExactly("1 other-history");
     }
 
     @Test

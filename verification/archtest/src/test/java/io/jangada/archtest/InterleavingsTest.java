@@ -118,9 +118,12 @@ class InterleavingsTest {
         explore(() -> {
             Fence fence = new Fence(group(), 0, () -> false);
             AtomicInteger followed = new AtomicInteger();
-            IntFunction<Runnable> leader = generation -> () -> followed
-                    .addAndGet(fence.incoming(new Message.Heartbeat(2, 1,
-                            Generations.emptyStart(generation).term(), 0, 0)) == null ? 0 : 1);
+            IntFunction<Runnable> leader = generation -> () -> {
+                Message beat = new Message.Heartbeat(2, 1,
+                        Generations.emptyStart(generation).term(), 0, 0);
+                fence.hear(beat);
+                followed.addAndGet(fence.terms().ownPart(beat) == null ? 0 : 1);
+            };
             race(leader.apply(1), leader.apply(2));
             return followed.get() == 1;
         });

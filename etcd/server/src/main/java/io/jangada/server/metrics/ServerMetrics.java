@@ -53,6 +53,10 @@ public final class ServerMetrics {
             "Proposal attempts that were refused or whose outcome is unknown.");
     private final Counter snapshotsInstalled = counter(
             "jangada_server_snapshots_installed_total", "Snapshots installed from a leader.");
+    private final Counter filteredMessages = Counter.builder()
+            .name("jangada_server_peer_messages_filtered_total")
+            .help("Raft messages from peers that this member dropped or rewrote, by reason.")
+            .labelNames("reason").withoutExemplars().register(registry);
     /** Has etcd's buckets: they start at 1 ms and double. */
     private final Histogram walForces = Histogram.builder()
             .name("etcd_disk_wal_fsync_duration_seconds")
@@ -183,6 +187,11 @@ public final class ServerMetrics {
             @Override
             public void snapshotInstalled(long group, long index) {
                 snapshotsInstalled.inc();
+            }
+
+            @Override
+            public void messageFiltered(long group, String reason) {
+                filteredMessages.labelValues(reason).inc();
             }
         };
     }

@@ -107,7 +107,7 @@ public final class PeerRecovery {
                 || Generations.isPastStart(
                         new EntryId(group.status().term(), core.get().hardState().commit()));
         return new Recovery(group, inbox, atOnce, fence, storage, right,
-                new Acknowledgements(bindings, ledger::lacksBindings),
+                new Acknowledgements(),
                 new Rejoin(group, effects, bindings,
                         new OlderRepair(group, effects, bindings, ledger)),
                 bindings, new FirstEntries(group, inbox, right, isCommitKnown), fileWork, effects);
@@ -222,66 +222,17 @@ public final class PeerRecovery {
                 && getsPages(message.to()) && !group.votingRight().isWarned(message.to());
     }
 
-    /**
-     * Returns {@code message} as the core of {@code group} must get it; null to drop it. A member
-     * {@linkplain VotingRight#isOnItsOwn on its own} ignores leaders and candidates, and some {@link Acknowledgements} do not count. The
-     * network's threads call this for each Raft message.
-     */
-    public @Nullable Message admit(Recovery group, Message message) {
-        long peer = message.from();
-        boolean isFromLeader = message instanceof Message.Heartbeat
-                || message instanceof Message.AppendRequest;
-        if ((isFromLeader || message instanceof Message.VoteRequest)
-                && group.votingRight().isOnItsOwn()) {
-            if (isFromLeader) {
-                Introduction last = peers.introduction(peer);
-                group.inbox().post(new GroupEvent.RivalHeard(
-                        new Member(peer, last == null ? List.of() : last.addresses()),
-                        witnesses.knewLostRun(peer)));
-            }
-            return null;
-        }
-        if (ledger.isRefused(peer) || isForFormerSelf(group, message)
-                || mayBeDisowned(group)) {
-            return null;
-        }
-        if (isVoteAcrossLists(group, message)) {
-            return null;
-        }
-        /* The answers so far may all be from former members. This peer may be the only one that knows of a loss. */
-        if ((message instanceof Message.VoteRequest || message instanceof Message.VoteResponse)
-                && !group.votingRight().hasAnswerOf(peer)) {
-            return null;
-        }
-        if (isFromLeader || group.acknowledgements().counts(message,
-                ledger.lastReport(peer, group.id()), group.status().membership())) {
-            return message;
-        }
-        // A refusal still tells the candidate what is committed, such as the repair that it has missed.
-        return message instanceof Message.VoteResponse vote
-                ? new Message.VoteResponse(peer, vote.to(), vote.term(), false, vote.committed())
-                : null;
+    /** Tells {@code group}, which is {@linkplain VotingRight#isOnItsOwn on its own}, that {@code leader} leads other members. Any thread. */
+    public void rivalHeard(Recovery group, long leader) {
+        Introduction last = peers.introduction(leader);
+        group.inbox().post(new GroupEvent.RivalHeard(
+                new Member(leader, last == null ? List.of() : last.addresses()),
+                witnesses.knewLostRun(leader)));
     }
 
-    /* The majorities of two lists need not overlap. */
-    private static boolean isVoteAcrossLists(Recovery group, Message message) {
-        return (message instanceof Message.PreVoteRequest
-                || message instanceof Message.PreVoteResponse
-                || message instanceof Message.VoteRequest
-                || message instanceof Message.VoteResponse)
-                && group.firstEntries().hasOtherList(message.from());
-    }
-
-    /* The next report of the refused peer tells. */
-    private boolean mayBeDisowned(Recovery group) {
+    /** Whether the next report of a refused peer may show that the log of {@code group} is stray. Any thread. */
+    public boolean mayBeDisowned(Recovery group) {
         return group.votingRight().hasUnprovenEntries() && group.members().stream()
                 .anyMatch(peer -> ledger.isRefused(peer) && peers.isConnected(peer));
-    }
-
-    /* A sole founder on an empty directory may lead in its old term again. Its former followers still forward their requests to it. */
-    private static boolean isForFormerSelf(Recovery group, Message message) {
-        return (message instanceof Message.ReadIndexRequest || message instanceof Message.Propose)
-                && group.votingRight().isOnItsOwn()
-                && group.status().membership().lacks(message.from());
     }
 }

@@ -3,108 +3,70 @@ package io.jangada.raftnode.host;
 
 import io.jangada.network.SnapshotOffer;
 import io.jangada.network.SnapshotSink;
-import io.jangada.raft.DropReason;
-import io.jangada.raft.confchange.ConfChangeCodec;
-import io.jangada.raft.model.Bytes;
-import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.BasicStatus;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.filter.MessageFilter;
+import io.jangada.raftnode.filter.Reason;
+import io.jangada.raftnode.filter.Situation;
+import io.jangada.raftnode.filter.Situation.Fact;
+import io.jangada.raftnode.filter.Verdict;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.recovery.FirstEntries;
+import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.GroupStatus;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 
-/** Decides on the network's threads which Raft messages and snapshots reach a group. So those that it drops take no memory. Thread-safe. */
+/**
+ * Passes a group the Raft messages and snapshots that the {@link MessageFilter} admits. It runs on the network's threads, because a peer's
+ * report must take effect before the next message on its connection. So dropped messages take no memory either. Thread-safe.
+ */
 public record MessageGate(RunningNode<?> node) {
     /** The entries of all groups that may wait for the disk. One group stays below this, if its leader has the same heap. */
     private static final long WAITING_BYTES_MAX = Math.min(256L << 20,
             Runtime.getRuntime().maxMemory() / 8);
 
-    /** Takes a message from a peer. Returns false if it is dropped. */
-    public boolean receive(Message message) {
-        node.timeline.received(message);
-        node.sleep.received(message);
-        if (message instanceof Message.AppendRequest append) {
-            node.peers.leaderCommitted(append.commit());
-        }
-        if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()
-                && node.host.writer.waitingBytes() > WAITING_BYTES_MAX) {
-            // A leader's window limits only its own group. The leader sends the entries again.
-            return false;
-        }
-        if (message instanceof Message.Propose proposed && !isKnown(proposed)) {
-            // If this entry came into the log, every member would stop, again after each restart.
-            return false;
-        }
-        if (message instanceof Message.Propose proposed
-                && node.group.leads()) {
-            node.leadership.handOver().proposalArrived();
-            Optional<DropReason> refusal = node.group.status().refusal();
-            if (refusal.isPresent()) {
-                return node.proposals.forwarded().refuseCommands(proposed, refusal.get())
-                        .map(this::post)
-                        .orElse(true);
+    /** The network counts these drops too, as messages that a member has refused. */
+    private static final Set<Reason> REFUSALS = Set.of(Reason.OTHER_GENERATION, Reason.BACKLOG,
+            Reason.UNKNOWN_FORMAT, Reason.NO_SNAPSHOT_FILE);
+
+    /** Takes a message from a peer. Returns false if this member refuses it. */
+    public boolean receive(Message sent) {
+        node.recovery.fence().hear(sent);
+        GroupStatus status = node.group.status();
+        return switch (MessageFilter.decide(sent, situation(sent.from(), status))) {
+            case Verdict.Pass(Message message) -> {
+                node.recovery.acknowledgements().record(message);
+                yield deliver(message);
             }
-        }
-        if (message instanceof Message.AppendRequest append && isUnprovenStart(append.previous())) {
-            Message admitted = node.recovery.firstEntries().admit(append);
-            return admitted == null || post(admitted);
-        }
-        if (message instanceof Message.AppendReject reject
-                && !Generations.isPastStart(new EntryId(reject.term(), reject.index()))) {
-            node.loop.post(new GroupEvent.StartRefused(reject.from(), reject.index()));
-        }
-        if (message instanceof Message.Heartbeat beat) {
-            return post(withProvenCommit(beat));
-        }
-        // Snapshots arrive with their file, through a sink. Without the file, they are useless.
-        return !(message instanceof Message.InstallSnapshot) && post(message);
+            case Verdict.Rewrite(Message message, Reason reason) -> {
+                actOn(reason, sent, status);
+                yield deliver(message);
+            }
+            case Verdict.Drop(Reason reason) -> {
+                if (reason.isAboutContent()) {
+                    heard(sent);
+                }
+                actOn(reason, sent, status);
+                yield !REFUSALS.contains(reason);
+            }
+        };
     }
 
-    /** Whether the log begins after {@code id}, and has no committed entry. It may have those of its own time as a leader. */
-    private boolean isUnprovenStart(EntryId id) {
-        return !Generations.isPastStart(id) && id.index() > 0
-                && id.index() == node.node.status().hardState().commit();
-    }
-
-    /*
-     * The leader derives a heartbeat's commit index from acknowledgements, which another process of this member may have sent. Only a log
-     * that ends in the leader's term is surely a prefix of the leader's. Any other log learns the index from an append.
-     */
-    private Message withProvenCommit(Message.Heartbeat beat) {
-        return node.node.status().last().term() == beat.term()
-                ? beat
-                : new Message.Heartbeat(beat.from(), beat.to(), beat.term(), 0,
-                        beat.readPosition());
-    }
-
-    private boolean post(Message message) {
-        return node.loop.post(new GroupEvent.Received(message));
-    }
-
-    private static boolean isKnown(Message.Propose proposed) {
-        return proposed.entries().stream().allMatch(entry -> {
-            Bytes sealed = entry.type() == EntryType.NORMAL
-                    ? entry.data()
-                    : ConfChangeCodec.decode(entry.type(), entry.data()).map(ConfChange::context)
-                            .orElse(Bytes.EMPTY); // The core drops changes that it cannot read.
-            return sealed.isEmpty() || Envelope.isSealed(sealed);
-        });
-    }
-
-    /**
-     * Returns where the network writes a snapshot that {@code from} offers; empty to refuse it. May
-     * block. Members of earlier versions sometimes send snapshots on behalf of the leader.
-     */
+    /** Returns where the network writes a snapshot that {@code from} offers; empty to refuse it. May block. */
     Optional<SnapshotSink> openSnapshot(long from, SnapshotOffer offer) throws IOException {
         Message.InstallSnapshot header = offer.header();
-        boolean maySend = header.from() == from || node.group.members().contains(from);
-        if (node.group.isStopped() || header.to() != node.group.memberId() || !maySend
-                || node.host.ledger.isRefused(from)
-                || node.recovery.votingRight().isOnItsOwn()
-                || node.recovery.fence().incoming(header) == null) {
+        node.recovery.fence().hear(header);
+        boolean isWellAddressed = header.to() == node.group.memberId()
+                && (header.from() == from || node.group.members().contains(from));
+        if (MessageFilter.decideSnapshot(header, isWellAddressed,
+                situation(from, node.group.status())) instanceof Verdict.Drop(Reason reason)) {
+            count(reason);
             return Optional.empty();
         }
         node.timeline.received(header);
@@ -112,11 +74,78 @@ public record MessageGate(RunningNode<?> node) {
             node.recovery.firstEntries().offered(header.snapshot());
         }
         if (header.snapshot().index() <= node.applier.index()) {
-            // The core answers with the end of its log. Without that, the leader would send the
-            // snapshot again.
-            post(header);
+            // The core answers with the end of its log. Without that, the leader would send the snapshot again.
+            node.loop.post(new GroupEvent.Received(header));
             return Optional.empty();
         }
         return Optional.of(node.snapshots.receive(offer));
+    }
+
+    private Situation situation(long sender, GroupStatus status) {
+        Recovery recovery = node.recovery;
+        VotingRight right = recovery.votingRight();
+        FirstEntries list = recovery.firstEntries();
+        Set<Fact> facts = EnumSet.noneOf(Fact.class);
+        maybeAdd(facts, Fact.STOPPED, node.group.isStopped());
+        maybeAdd(facts, Fact.ON_ITS_OWN, right.isOnItsOwn());
+        maybeAdd(facts, Fact.LOST_DATA, right.state() == VotingRight.State.LOST_DATA);
+        maybeAdd(facts, Fact.MAY_BE_DISOWNED, node.host.recovery.mayBeDisowned(recovery));
+        maybeAdd(facts, Fact.LIST_CONFIRMED, list.isConfirmed());
+        maybeAdd(facts, Fact.BACKLOGGED, node.host.writer.waitingBytes() > WAITING_BYTES_MAX);
+        maybeAdd(facts, Fact.REFUSES_COMMANDS, node.group.leads() && status.refusal().isPresent());
+        maybeAdd(facts, Fact.SENDER_REFUSED, node.host.ledger.isRefused(sender));
+        maybeAdd(facts, Fact.SENDER_ANSWERED, right.hasAnswerOf(sender));
+        maybeAdd(facts, Fact.SENDER_CONFIRMS_LIST, list.isConfirmedBy(sender));
+        maybeAdd(facts, Fact.SENDER_DENIES_LIST, list.isDeniedBy(sender));
+        maybeAdd(facts, Fact.SENDER_FOUNDED_APART, list.hasOtherList(sender));
+        BasicStatus core = node.node.status();
+        return new Situation(recovery.fence().terms(), status.membership(), core.last(),
+                core.hardState().commit(), node.host.ledger.log(sender, recovery), facts);
+    }
+
+    private static void maybeAdd(Set<Fact> facts, Fact fact, boolean holds) {
+        if (holds) {
+            facts.add(fact);
+        }
+    }
+
+    private boolean deliver(Message message) {
+        heard(message);
+        if (message instanceof Message.AppendReject reject
+                && !Generations.isPastStart(new EntryId(reject.term(), reject.index()))) {
+            node.loop.post(new GroupEvent.StartRefused(reject.from(), reject.index()));
+        }
+        return node.loop.post(new GroupEvent.Received(message));
+    }
+
+    /* A peer that this member listens to is alive, even if the core cannot use its message. */
+    private void heard(Message message) {
+        node.timeline.received(message);
+        node.sleep.received(message);
+        if (message instanceof Message.AppendRequest append) {
+            node.peers.leaderCommitted(append.commit());
+        } else if (message instanceof Message.Propose && node.group.leads()) {
+            node.leadership.handOver().proposalArrived();
+        }
+    }
+
+    /* For some reasons, the sender or this group must learn what has happened. */
+    private void actOn(Reason reason, Message sent, GroupStatus status) {
+        count(reason);
+        long sender = sent.from();
+        if (reason == Reason.OTHER_GENERATION) {
+            node.host.recoveries.tell(Set.of(node.group.id()),
+                    notice -> node.host.peers.send(sender, notice));
+        } else if (reason == Reason.OTHER_HISTORY && MessageFilter.isFromLeader(sent)) {
+            node.host.recovery.rivalHeard(node.recovery, sender);
+        } else if (reason == Reason.UNCHECKED_MEMBER_LIST) {
+            node.recovery.firstEntries().maybeAskAgain(sender);
+        } else if (reason == Reason.DISK_FULL && sent instanceof Message.Propose proposed) {
+            node.proposals.forwarded().refuseCommands(proposed, status.refusal().orElseThrow());
+        }
+    }
+
+    private void count(Reason reason) {
+        node.host.instruments.messageFiltered(node.group.id(), reason.label());
     }
 }

@@ -14,6 +14,7 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.PeerRecovery;
 import io.jangada.raftnode.gossip.PeerRemovals;
+import io.jangada.raftnode.gossip.RecoveryNotices;
 import io.jangada.raftnode.gossip.ValidGenerations;
 import io.jangada.raftnode.leadership.LeaderBalancer;
 import io.jangada.raftnode.leadership.LeaderDrain;
@@ -114,6 +115,7 @@ public final class OpenHost {
     final StoredMembers storedMembers;
     final FormerGroups formerGroups;
     final ValidGenerations generations;
+    final RecoveryNotices recoveries;
     final Heartbeats heartbeats;
     final UnknownGroups unknownGroups;
     final MemberFile memberFile;
@@ -175,6 +177,7 @@ public final class OpenHost {
         formerGroups = new FormerGroups(memberId, from.disk(), from.peersDirectory(), fileWork);
         generations = new ValidGenerations(from.disk(), from.walDirectory(), from.identity(),
                 fileWork, nodeLoop, group -> node(group).ifPresent(RunningNode::lineageChanged));
+        recoveries = new RecoveryNotices(generations, peers, run);
         heartbeats = new Heartbeats(peers, nodeLoop, suspendableClock, run.nonce(),
                 this::rowChanged);
         unknownGroups = new UnknownGroups(memberId, clock, bursts, nodeLoop, heartbeats,

@@ -32,8 +32,7 @@ final class PeerMessageHandler implements NetworkListener {
         this.host = host;
         removals = new RemovalNotices(host.peers, host.nodeLoop,
                 host.groups.view(RunningNode::recovery));
-        recoveries = new RecoveryNotices(host.generations, host.peers,
-                host.memberFile.saved().run());
+        recoveries = host.recoveries;
     }
 
     @Override
@@ -43,13 +42,7 @@ final class PeerMessageHandler implements NetworkListener {
             host.unknownGroups.heard(group, sent.from());
             return false;
         }
-        Message message = node.recovery().fence().incoming(sent);
-        if (message == null) {
-            recoveries.tell(Set.of(group), notice -> host.peers.send(sent.from(), notice));
-            return false;
-        }
-        Message admitted = host.recovery.admit(node.recovery(), message);
-        return admitted == null || node.gate().receive(admitted);
+        return node.gate().receive(sent);
     }
 
     @Override

@@ -172,8 +172,7 @@ public final class RunningNode<R> {
         core = new RawNode(CoreConfig.of(config, memberId, recovered, random.nextLong(),
                 timeline.tracer(engine)));
         var health = new PeerHealth(id, host.peers, host.heartbeats,
-                peer -> recovery().acknowledgements().isIntact(peer,
-                        host.ledger.lastReport(peer, id), group().status().membership()));
+                peer -> host.ledger.log(peer, recovery()).isIntact(group().status().membership()));
         group = new Group(config, memberId, engine, applied, health, host.settings.standIn(machine),
                 host.clock, host.bursts, effects);
         loop = new GroupLoop(group, host.nodeLoop, host.ticks, engine);

@@ -41,20 +41,13 @@ public record Forwarded(long group, long member, Network network, Inbox inbox,
      * refuses commands because of full disks. Any thread.
      *
      * @param why the reason from {@link GroupStatus#refusal}
-     * @return the proposed changes of membership, for which there is room; empty if there are
-     *     none
      */
-    public Optional<Message.Propose> refuseCommands(Message.Propose proposed, DropReason why) {
-        Map<Boolean, List<Entry>> byKind = proposed.entries().stream()
-                .collect(Collectors.partitioningBy(Forwarded::isCommand));
-        List<Entry> remaining = byKind.getOrDefault(false, List.of());
-        tellRefused(proposed.from(), byKind.getOrDefault(true, List.of()),
+    public void refuseCommands(Message.Propose proposed, DropReason why) {
+        tellRefused(proposed.from(),
+                proposed.entries().stream().filter(Forwarded::isCommand).toList(),
                 why == DropReason.DISK_FULL
                         ? RefusalReason.DISK_FULL
                         : RefusalReason.TRANSFER_IN_PROGRESS);
-        return remaining.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Message.Propose(proposed.from(), proposed.to(), remaining));
     }
 
     /** Notifies the proposer that the core of this member has dropped {@code proposed}. */

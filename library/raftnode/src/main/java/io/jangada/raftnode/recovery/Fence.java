@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the messages of other {@linkplain Generations generations} away from a group. A member with a log accepts only its own range of
+ * Knows to which {@linkplain Generations generation} a member belongs. A member with a log accepts only its own range of
  * terms. A member without a log moves on to any later range, until it hears a leader. Two kinds of members have lost data, and
  * follow a leader of another range:
  *
@@ -44,10 +44,42 @@ public final class Fence {
     /** No command begins with this byte, so a member of range 0 drops a stamped proposal as one of an unknown format. */
     private static final int STAMP_FORMAT = 0;
 
-    /** What the network's threads check for each message. A member {@code isSettled} in its range once it has a log or a leader. */
-    private record State(int range, boolean isSettled, Lineage lineage, int rangeMin) {
+    /**
+     * The terms that a member accepts. Immutable.
+     *
+     * @param range the range of the member's generation
+     * @param rangeMin the first range that no recovery has ended
+     */
+    public record Terms(int range, int rangeMin) {
+        /** Returns {@code message} without its stamp; null if it belongs to another range. */
+        public @Nullable Message ownPart(Message message) {
+            if (message instanceof Message.Propose proposed && range != 0) {
+                List<Entry> entries = proposed.entries();
+                return entries.size() > 1 && entries.getFirst().equals(stamp())
+                        ? new Message.Propose(proposed.from(), proposed.to(),
+                                entries.subList(1, entries.size()))
+                        : null;
+            }
+            return message.term() == 0
+                    || (Generations.range(message.term()) == range && range >= rangeMin)
+                            ? message
+                            : null;
+        }
+
+        private Entry stamp() {
+            return new Entry(0, 0, EntryType.NORMAL,
+                    new FieldWriter().int8(STAMP_FORMAT).int32(range).toBytes());
+        }
+    }
+
+    /** A member {@code isSettled} in its range once it has a log or a leader. */
+    private record State(Terms terms, boolean isSettled, Lineage lineage) {
         State(int range, boolean isSettled, Lineage lineage) {
-            this(range, isSettled, lineage, lineage.rangeMin());
+            this(new Terms(range, lineage.rangeMin()), isSettled, lineage);
+        }
+
+        int range() {
+            return terms.range();
         }
     }
 
@@ -82,7 +114,7 @@ public final class Fence {
      * only voter needs no messages to serve.
      */
     public Optional<SupersededException> verdict(EntryId last) {
-        if (Generations.range(last.term()) >= state.rangeMin() || last.index() == 0
+        if (Generations.range(last.term()) >= terms().rangeMin() || last.index() == 0
                 || (Generations.isEmptyStart(last)
                         && !OnlyVoter.is(group.memberId(), group.status().confState()))) {
             return Optional.empty();
@@ -125,27 +157,23 @@ public final class Fence {
             return message;
         }
         List<Entry> entries = new ArrayList<>(proposed.entries().size() + 1);
-        entries.add(stamp());
+        entries.add(terms().stamp());
         entries.addAll(proposed.entries());
         return new Message.Propose(proposed.from(), proposed.to(), entries);
     }
 
-    /** Returns {@code message} as the group must get it; null if it belongs to another range. */
-    public @Nullable Message incoming(Message message) {
-        if (message instanceof Message.Propose proposed && state.range() != 0) {
-            List<Entry> entries = proposed.entries();
-            return entries.size() > 1 && entries.getFirst().equals(stamp())
-                    ? new Message.Propose(proposed.from(), proposed.to(),
-                            entries.subList(1, entries.size()))
-                    : null;
+    /** The terms that this member accepts now. */
+    public Terms terms() {
+        return state.terms();
+    }
+
+    /** Moves on to the range of {@code message}, if this member must follow it. Call this before {@link #terms}. */
+    public void hear(Message message) {
+        long term = message.term();
+        if (term != 0 && Generations.range(term) >= terms().rangeMin()
+                && !(state.isSettled() && isOwn(term))) {
+            maybeMoveOn(message);
         }
-        if (message.term() != 0 && Generations.range(message.term()) < state.rangeMin()) {
-            return null;
-        }
-        return message.term() == 0 || (state.isSettled() && isOwn(message.term()))
-                || maybeMoveOn(message)
-                        ? message
-                        : null;
     }
 
     /** Whether {@code term} is in this member's range. */
@@ -153,13 +181,7 @@ public final class Fence {
         return Generations.range(term) == state.range();
     }
 
-    private Entry stamp() {
-        return new Entry(0, 0, EntryType.NORMAL,
-                new FieldWriter().int8(STAMP_FORMAT).int32(state.range()).toBytes());
-    }
-
-    /** Returns whether {@code message} is in this member's range afterwards. */
-    private synchronized boolean maybeMoveOn(Message message) {
+    private synchronized void maybeMoveOn(Message message) {
         State old = state;
         int range = old.range();
         int sent = Generations.range(message.term());
@@ -183,6 +205,5 @@ public final class Fence {
                             + " the host with the outdated group, export the group,"
                             + " destroy it, and start it with GroupStart.JOIN group=" + group.id());
         }
-        return sent == state.range();
     }
 }

@@ -21,9 +21,9 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a log without committed entries may take a leader's entries. Such a log has its members from the configuration, and its first index
- * matches the leader's whatever that list says. So the member asks for a snapshot, which has the true members, if it has lost data or its
- * leader does not name the same members at the same index. Thread-safe: a concurrent map, and volatile fields.
+ * Compares this member's list of founders with the lists of its peers. A log without committed entries has its members from the
+ * configuration, so it takes a leader's entries only if that leader names the same members at the same index. Otherwise it needs a snapshot,
+ * which has the true members. Thread-safe: a concurrent map, and volatile fields.
  */
 public final class FirstEntries {
     /** What a peer's answers say about this member's list. Without a verdict, none has named voters of this generation. */
@@ -122,24 +122,27 @@ public final class FirstEntries {
                 : List.of();
     }
 
-    /** Returns {@code append}, which has the first entries of the log, as the core must get it; null if the leader must send it again. */
-    public @Nullable Message admit(Message.AppendRequest append) {
-        boolean hasAnswer = right.hasAnswerOf(append.from());
-        Verdict verdict = verdicts.get(append.from());
-        if (!isConfirmed
-                && (verdict == Verdict.OTHER || right.state() == VotingRight.State.LOST_DATA)) {
-            // The core refuses this, since no leader has the first term. The leader has no earlier entry to try, and sends a snapshot.
-            return new Message.AppendRequest(append.from(), append.to(), append.term(),
-                    new EntryId(append.term(), append.previous().index()), List.of(),
-                    append.commit());
-        }
-        if (isConfirmed || (hasAnswer && verdict == Verdict.SAME)) {
-            return append;
-        }
-        if (hasAnswer && verdicts.putIfAbsent(append.from(), Verdict.ASKED_AGAIN) == null) {
+    /** Whether a leader's snapshot has confirmed this member's list. */
+    public boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /** Whether the answer of {@code peer} has named this member's list. */
+    public boolean isConfirmedBy(long peer) {
+        return verdicts.get(peer) == Verdict.SAME;
+    }
+
+    /** Whether the answer of {@code peer} has named other voters, or none although this member has asked again. */
+    public boolean isDeniedBy(long peer) {
+        return verdicts.get(peer) == Verdict.OTHER;
+    }
+
+    /** Asks {@code leader} again if it has answered before it started the group. */
+    public void maybeAskAgain(long leader) {
+        if (right.hasAnswerOf(leader)
+                && verdicts.putIfAbsent(leader, Verdict.ASKED_AGAIN) == null) {
             inbox.post(new GroupEvent.ReportChanged());
         }
-        return null;
     }
 
     /** Takes a leader's snapshot that has no entries either. If the log already begins there, the core ignores it, so the members must be equal. */

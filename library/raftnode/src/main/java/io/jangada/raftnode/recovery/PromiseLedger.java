@@ -88,6 +88,12 @@ public final class PromiseLedger {
         return known == null ? UNKNOWN : known.about(group);
     }
 
+    /** The log of {@code peer} in {@code group}. Any thread. */
+    public PeerLog log(long peer, Recovery group) {
+        return new PeerLog(peer, lastReport(peer, group.id()), group.bindings().of(peer),
+                lacksBindings(peer));
+    }
+
     /** The terms and indexes that peers have reported or promised in {@code group}, as far as this host remembers. Any thread. */
     public List<EntryId> positions(long group) {
         return peers.values().stream().flatMap(peer -> peer.positions(group).stream()).toList();
@@ -311,7 +317,7 @@ public final class PromiseLedger {
             Binding binding = group.bindings().of(peer);
             Report.Loss loss = report.losses().get(id);
             if (loss == null
-                    ? group.acknowledgements().isReplaced(peer, report.about(id))
+                    ? new PeerLog(peer, report.about(id), binding, false).isReplaced()
                     : loss.token() == binding.token()) {
                 missed.put(id, binding);
             }

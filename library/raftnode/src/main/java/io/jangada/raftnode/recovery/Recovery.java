@@ -36,7 +36,7 @@ import java.util.function.Consumer;
  *
  * @param atOnce gives the group an event without a queue
  * @param votingRight decides whether this member may vote
- * @param acknowledgements decides which acknowledgements of peers count
+ * @param acknowledgements collects the promises of peers
  * @param rejoin repairs peers while this member leads
  * @param fileWork runs the tasks that write files
  */

@@ -42,7 +42,7 @@
  *     members, and no longer depends on anything that B promised before.
  * <li>The demotion also <em>binds</em> B to its new log. Its index, 90, becomes the ID of that log, and only a log with this ID
  *     counts for B. If the old disk or the old process comes back, it reports a lower ID, and the peers that have the demotion
- *     ignore its votes and acknowledgements ({@link Acknowledgements}).
+ *     ignore its votes and acknowledgements ({@link PeerLog}).
  * <li>The leader sends B a snapshot or entries, as to any learner. When B applies the demotion with its own token, it stores 90
  *     as the ID of its log, deletes its record of the loss, and reports that ID.
  * <li>Once B has caught up, the leader promotes it, and B votes again. A member that was a learner before stays a learner.

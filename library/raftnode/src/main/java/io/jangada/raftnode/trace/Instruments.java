@@ -82,6 +82,11 @@ public record Instruments(RaftMetrics metrics, Clock clock) {
         });
     }
 
+    /** Reports that {@code group} has dropped or rewritten a message of a peer. */
+    public void messageFiltered(long group, String reason) {
+        tell(told -> told.messageFiltered(group, reason));
+    }
+
     /** An observer of {@code group} that reports events to the metrics. */
     public RaftObserver observer(long group) {
         return new RaftObserver() {
