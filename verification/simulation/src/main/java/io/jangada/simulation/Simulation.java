@@ -12,6 +12,7 @@ import io.jangada.simulation.internal.kit.Trace;
 import io.jangada.simulation.internal.operator.Operator;
 import io.jangada.simulation.internal.program.ProgramRun;
 import io.jangada.simulation.internal.repair.RepairRun;
+import io.jangada.simulation.internal.repair.SparseRun;
 import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.internal.servers.ServerRun;
 import io.jangada.simulation.internal.world.World;
@@ -34,7 +35,7 @@ public final class Simulation {
 
     /** The runs that a seed may have, in their order. Each has its own cluster. */
     enum Part {
-        WORLD, PROGRAM, LONG_RUN, OPERATOR, REPAIRS, SERVERS
+        WORLD, PROGRAM, LONG_RUN, SPARSE, OPERATOR, REPAIRS, SERVERS
     }
 
     private Simulation(Scenario scenario) {
@@ -90,6 +91,9 @@ public final class Simulation {
         }
         if (parts.contains(Part.LONG_RUN) && LongRun.takesPart(scenario)) {
             new LongRun(scenario.seed(), trace).run(scenario.span());
+        }
+        if (parts.contains(Part.SPARSE) && LongRun.takesPart(scenario)) {
+            new SparseRun(scenario.seed(), trace).run(scenario.span());
         }
         if (parts.contains(Part.OPERATOR) && Operator.takesPart(scenario)) {
             new Operator(scenario.seed(), trace).run(scenario.span());

@@ -40,6 +40,7 @@ record PlantedBug(String name, String what, Set<Fault> faults, Runs runs, String
             "Groups: of a program", new Runs(Part.PROGRAM, ProgramRun.FIRST_SEED, Seeds.STEP),
             "Groups: operated", new Runs(Part.OPERATOR, Operator.FIRST_SEED, Seeds.STEP),
             "Groups: old", new Runs(Part.LONG_RUN, LongRun.FIRST_SEED, Seeds.STEP),
+            "Groups: sparse", new Runs(Part.SPARSE, LongRun.FIRST_SEED, Seeds.STEP),
             "Groups: repaired", new Runs(Part.REPAIRS, RepairRun.ALONE_SEED, 1),
             "Groups: of whole servers", new Runs(Part.SERVERS, ServerRun.ALONE_SEED, 1));
     private static final String SCENARIO = "Scenario: ";

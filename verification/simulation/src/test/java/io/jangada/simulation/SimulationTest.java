@@ -17,6 +17,7 @@ import io.jangada.simulation.internal.client.Reply;
 import io.jangada.simulation.internal.kit.Trace;
 import io.jangada.simulation.internal.operator.Operator;
 import io.jangada.simulation.internal.repair.RepairRun;
+import io.jangada.simulation.internal.repair.SparseRun;
 import io.jangada.simulation.internal.seed.Seeds;
 import io.jangada.simulation.internal.world.ClientNetwork;
 import io.jangada.simulation.wire.EtcdWords;
@@ -103,6 +104,22 @@ class SimulationTest {
         assertThat(String.join("\n", events)).contains("splits off", "gets another disk",
                 "refuses a start", "has recovered", "SupersededException", "moves back",
                 "restarts while it joins", "repeats the creation");
+    }
+
+    @Tag("thorough")
+    @Test
+    void sparseRunKeepsEveryPromiseAndRepeatsItself() {
+        List<String> events = new ArrayList<>();
+
+        assertThat(LongStream.rangeClosed(0, 15).map(run -> {
+            System.out.println("the sparse run's seed is " + run % 15);
+            Trace trace = new Trace(() -> 0);
+            new SparseRun(run % 15, trace).run(Duration.ofSeconds(30));
+            events.addAll(trace.lines());
+            return trace.hash();
+        }).distinct()).hasSize(15);
+        assertThat(String.join("\n", events)).contains("opens its state", "is reinstalled",
+                "start without their volumes", "is to move", "is partitioned");
     }
 
     @Tag("thorough")

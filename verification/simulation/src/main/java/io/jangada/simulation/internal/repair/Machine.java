@@ -167,7 +167,7 @@ final class Machine {
     }
 
     void start(RepairGroup group, GroupConfig config) throws IOException {
-        Tally tally = new Tally(group, states);
+        Tally tally = new Tally(group, states, () -> openState(group));
         var directory = new TallyDirectory(group.number, workingCopies);
         Started started = new Started(this,
                 host().start(config,
@@ -194,6 +194,15 @@ final class Machine {
                 failure.ifPresent(started.failure()::complete);
             }
         });
+    }
+
+    /* Only the thread that starts the group waits. The host's loops keep running, and talk to the peers. */
+    private void openState(RepairGroup group) {
+        if (group.openingMillisMax > 0) {
+            int millis = bed.chance.between(0, group.openingMillisMax);
+            bed.tell("  " + group + " on " + this + " opens its state for " + millis + " ms");
+            bed.time.runFor(Duration.ofMillis(millis));
+        }
     }
 
     /** Takes the manifests of all saves from a machine that is down. */

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The hosts and groups of a {@link RepairRun}, and the clients that call them. */
+/** The hosts and groups of a {@link RepairRun} or a {@link SparseRun}, and the clients that call them. */
 final class RepairCluster {
     /** Shorter than the round trip to a distant host, so that steady writes always keep that host behind. */
     static final Duration TURN = Duration.ofMillis(50);
@@ -34,10 +34,10 @@ final class RepairCluster {
     final List<RepairHost> hosts;
     private final Map<RepairGroup, Relocation> groups = new LinkedHashMap<>();
     private final boolean writesSteadily;
-    private final boolean hasDirectories;
+    private final RepairGroup.States states;
 
-    RepairCluster(Testbed bed, int hostCount, boolean hasDirectories) {
-        this.hasDirectories = hasDirectories;
+    RepairCluster(Testbed bed, int hostCount, RepairGroup.States states) {
+        this.states = states;
         this.bed = bed;
         List<Long> ids = LongStream.rangeClosed(1, hostCount).boxed().toList();
         links = new Links(bed, ids);
@@ -65,8 +65,7 @@ final class RepairCluster {
 
     /** Creates a group. A founder that is down or stalled begins it later. */
     void found(Collection<Long> founders) throws IOException {
-        RepairGroup group = new RepairGroup(groups.size() + 1L, founders, bed.chance,
-                hasDirectories);
+        RepairGroup group = new RepairGroup(groups.size() + 1L, founders, bed.chance, states);
         bed.tell(group + " begins with " + group.settings());
         groups.put(group, new Relocation(this, group));
         for (long id : group.voters) {

@@ -20,11 +20,19 @@ final class RepairGroup {
     private static final String ONE_HISTORY = "a repair loses no write";
     /** Half of the default, so that a run needs less virtual time. */
     private static final int ELECTION_TICKS = 5;
+    private static final List<Integer> OPENING_LIMITS_MILLIS = List.of(0, 30, 300, 600);
+
+    /** The kind of state machines that the groups of a run have. */
+    enum States {
+        PLAIN, DIRECTORIES, SLOW_TO_OPEN
+    }
 
     final long number;
     final boolean isPersistent;
     /** Whether the state is a {@link TallyDirectory}. */
     final boolean isDirectory;
+    /** The longest time that the state machine takes in {@code recover}. */
+    final int openingMillisMax;
     /** The voters after the operator's last finished change. A repair must not change them for good. */
     final Set<Long> voters;
     /** The founders that have not applied a leader's entry yet. */
@@ -39,8 +47,9 @@ final class RepairGroup {
     private long seenCount;
     private long commandCount;
 
-    RepairGroup(long number, Collection<Long> founders, Chance chance, boolean isDirectory) {
-        this.isDirectory = isDirectory;
+    RepairGroup(long number, Collection<Long> founders, Chance chance, States states) {
+        isDirectory = states == States.DIRECTORIES;
+        openingMillisMax = states == States.SLOW_TO_OPEN ? chance.oneOf(OPENING_LIMITS_MILLIS) : 0;
         this.number = number;
         voters = new TreeSet<>(founders);
         founding = new TreeSet<>(founders);

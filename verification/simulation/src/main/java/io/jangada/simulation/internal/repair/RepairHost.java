@@ -7,6 +7,7 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.Member;
+import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.Testbed;
 import java.io.IOException;
 import java.util.Collection;
@@ -26,6 +27,8 @@ final class RepairHost {
     final long id;
     /** The hosts that certainly remember this one, and so would notice an empty disk. */
     final Set<Long> witnesses = new TreeSet<>();
+    /** The numbers of the groups that may stop here with a {@link LeftBehindException}, although the host is not damaged. */
+    final Set<Long> possibleStrays = new TreeSet<>();
     private final Testbed bed;
     private final Links links;
     private final Map<RepairGroup, GroupConfig> configs = new LinkedHashMap<>();
@@ -100,7 +103,12 @@ final class RepairHost {
 
     void damaged() {
         isDamaged = true;
-        declaresNew = true; // Otherwise a new group may wait for good.
+        declareFutureGroups();
+    }
+
+    /** Lets the program call {@code declareNew} from now on. After a loss, a new group may otherwise wait for good. */
+    void declareFutureGroups() {
+        declaresNew = true;
     }
 
     void repaired() {
@@ -129,6 +137,13 @@ final class RepairHost {
     void configure(RepairGroup group, GroupStart how, Collection<Long> members) {
         bed.tell("host " + id + " configures " + group + " as " + how + " " + members);
         configs.put(group, group.config(how, members));
+    }
+
+    /** Brings the member lists in all configurations up to date. */
+    void listVoters() {
+        for (RepairGroup group : groups()) {
+            configure(group, requireNonNull(configs.get(group)).start(), group.voters);
+        }
     }
 
     void leave(RepairGroup group) throws IOException {
@@ -173,8 +188,12 @@ final class RepairHost {
     private void respond(RepairGroup group, Throwable cause) throws IOException {
         String what = group + " has failed on " + machine + ": " + cause;
         bed.tell(what);
-        // A member stops with an IOException if its peers hear another process with its ID.
-        if (!isDamaged || !(cause instanceof LeftBehindException || cause instanceof IOException)) {
+        if (cause instanceof LeftBehindException) {
+            if (!isDamaged && !possibleStrays.contains(group.number)) {
+                throw new BrokenPromise("no healthy member stops", what);
+            }
+        } else if (!isDamaged || !(cause instanceof IOException)) {
+            // A member stops with an IOException if its peers hear another process with its ID.
             throw new IllegalStateException(what, cause);
         }
         if (cause instanceof LeftBehindException

@@ -59,7 +59,9 @@ public final class RepairRun {
         bed = new Testbed(seed % ALONE_SEED, "repairs", trace);
         chance = bed.chance;
         cluster = new RepairCluster(bed, chance.between(3, HOSTS_MAX),
-                seed % ALONE_SEED >= DIRECTORY_SEED && seed % 4 == 0);
+                seed % ALONE_SEED >= DIRECTORY_SEED && seed % 4 == 0
+                        ? RepairGroup.States.DIRECTORIES
+                        : RepairGroup.States.PLAIN);
         checks = new RepairChecks(cluster);
         losses = new RepairLosses(cluster);
         groupSizes = chance.oneOf(List.of(List.of(3), List.of(3), List.of(1, 3),

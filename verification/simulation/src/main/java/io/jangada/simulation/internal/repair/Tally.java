@@ -38,12 +38,17 @@ final class Tally implements StateMachine<Tally.Sum> {
 
     private final RepairGroup group;
     private final Map<Long, Saved> storage;
+    private final Runnable opening;
     private Saved now = Saved.EMPTY;
 
-    /** @param storage by group; it outlives a crash */
-    Tally(RepairGroup group, Map<Long, Saved> storage) {
+    /**
+     * @param storage by group; it outlives a crash
+     * @param opening lets the time pass that {@link #recover} takes
+     */
+    Tally(RepairGroup group, Map<Long, Saved> storage, Runnable opening) {
         this.group = group;
         this.storage = storage;
+        this.opening = opening;
     }
 
     Sum sum() {
@@ -57,6 +62,7 @@ final class Tally implements StateMachine<Tally.Sum> {
 
     @Override
     public AppliedState recover() {
+        opening.run();
         now = isPersistent() ? storage.getOrDefault(group.number, Saved.EMPTY) : Saved.EMPTY;
         return now.at();
     }
