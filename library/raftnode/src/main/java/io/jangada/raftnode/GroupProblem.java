@@ -13,6 +13,8 @@ public interface GroupProblem {
     String NO_STATE = "no-state";
     /** This member knows no leader. */
     String NO_LEADER = "no-leader";
+    /** This member hears its leader, but has been stuck behind it for ten seconds. The leader may ignore it. */
+    String NO_PROGRESS = "no-progress";
     /** This founder has no entries, and waits because at least half of the founders run another generation of the group. */
     String OUTNUMBERED = "outnumbered";
     /** This member has lost data, or a peer claims that. It does not vote meanwhile. */

@@ -84,7 +84,7 @@ class IntroductionsTest {
         cluster.loops.runFor(span);
     }
 
-    private static Bytes introduction(Run self, Run follows, GroupSet asks,
+    static Bytes introduction(Run self, Run follows, GroupSet asks,
             Map<Long, EntryId> durable) {
         return new Introduction(
                 new Report(self, follows, Run.NONE, asks, durable, Map.of()), List.of(), 1,

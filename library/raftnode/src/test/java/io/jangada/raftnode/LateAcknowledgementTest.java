@@ -9,6 +9,8 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -73,12 +76,8 @@ class LateAcknowledgementTest {
             }
         });
         cluster.start(1, GroupStart.NEW);
-        two.start(new IntroductionsTest.Listener());
-        cluster.loops.runFor(Duration.ofMillis(100));
-        two.sendNote(1, IntroductionsTest.foundersReply(GROUP, Set.of(1L, 2L, 3L)));
-        three.start(new IntroductionsTest.Listener());
-        cluster.loops.runFor(Duration.ofMillis(100));
-        three.sendNote(1, IntroductionsTest.foundersReply(GROUP, Set.of(1L, 2L, 3L)));
+        introduce(two);
+        introduce(three);
         cluster.loops.runFor(Duration.ofMillis(100));
         List<Entry> afterCrashes = new ArrayList<>();
         cluster.overhears = message -> {
@@ -97,6 +96,15 @@ class LateAcknowledgementTest {
 
         assertThat(afterCrashes).isNotEmpty().containsOnly(entry(2));
         assertThat(cluster.journal(1).lines()).containsExactly("of term 2");
+    }
+
+    /* The peer has never met the member, and confirms its member list. */
+    private void introduce(Network peer) throws IOException {
+        peer.start(new IntroductionsTest.Listener());
+        cluster.loops.runFor(Duration.ofMillis(100));
+        peer.sendNote(1,
+                IntroductionsTest.introduction(new Run(1, 1), Run.NONE, GroupSet.NONE, Map.of()));
+        peer.sendNote(1, IntroductionsTest.foundersReply(GROUP, Set.of(1L, 2L, 3L)));
     }
 
     private static Entry last(MemoryDisk disk) {

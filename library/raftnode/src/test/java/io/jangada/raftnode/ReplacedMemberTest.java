@@ -226,6 +226,63 @@ class ReplacedMemberTest {
         assertThat(bindingOf(1).logId()).isZero();
     }
 
+    /** Release 0.5.0 applies the second repair on member 3, and leaves the file with the first binding as it is. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void peerThatHasMissedTheClearingCountsTheMember(boolean hasManyGroups) throws IOException {
+        if (hasManyGroups) {
+            hosts.begin(2, 1, 2, 3);
+        }
+        wipeFirstHost(hasManyGroups);
+        MemoryDisk beforeRollback = cluster.disk(3).afterCrash();
+        showEarlierRelease(3, true);
+        wipeFirstHost(hasManyGroups);
+        voters.writeMany();
+        hosts.pause();
+        hosts.crash(3);
+        cluster.disk(3).putBack(BINDINGS, beforeRollback);
+
+        hosts.open(3);
+        hosts.pause();
+        hosts.startStored(3);
+        showEarlierRelease(3, false);
+        assertThat(hosts.node(3, 1).running().recovery().bindings().of(1).logId()).isPositive();
+        hosts.lead(3, 1);
+        hosts.crash(2);
+        hosts.write(3, 1, "with its acknowledgement");
+
+        voters.restartOn(1, cluster.disk(1));
+        hosts.write(3, 1, "after its restart");
+    }
+
+    private void wipeFirstHost(boolean hasManyGroups) throws IOException {
+        voters.restartOn(1, new MemoryDisk());
+        if (hasManyGroups) {
+            hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        }
+        hosts.awaitVote(1, 1);
+    }
+
+    @Test
+    void memberThatItsLeaderIgnoresReportsAProblem() {
+        cluster.loses = parcel -> parcel.from() == 1 && parcel.message().isPresent();
+        hosts.lead(3, 1);
+        try (LogLines log = new LogLines()) {
+            hosts.write(3, 1, "second");
+            hosts.pause();
+            assertThat(hosts.node(1, 1).details().problems()).isEmpty();
+
+            cluster.loops.runFor(Cluster.LONG);
+
+            assertThat(hosts.node(1, 1).details().problems()).extracting(GroupProblem::kind)
+                    .containsExactly(GroupProblem.NO_PROGRESS);
+            assertThat(log.beginningWith("the member hears its leader 3")).hasSize(1);
+        }
+        cluster.loses = parcel -> false;
+        hosts.pause();
+        assertThat(hosts.node(1, 1).details().problems()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void slowMemberIsPromotedUnderSteadyWrites(boolean hasOlderMember) throws IOException {

@@ -50,6 +50,88 @@ class WrongDirectoryTest {
         hosts.awaitLines(3, 1, "first", "second");
     }
 
+    /** The hosts record their losses while the group is still opening. They may also restart on the empty directories. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void slowStateMachinesServeAfterALateMount(int wrongStarts) throws IOException {
+        Map<Long, MemoryDisk> volumes = new TreeMap<>(
+                Map.of(1L, cluster.disk(1), 3L, cluster.disk(3)));
+        volumes.keySet().forEach(hosts::crash);
+        cluster.disks.keySet().removeAll(volumes.keySet());
+        hosts.pause();
+        for (int start = 0; start < wrongStarts; start++) {
+            startSlowly(1);
+            startSlowly(3);
+            hosts.pause();
+            volumes.keySet().forEach(hosts::crash);
+        }
+
+        cluster.disks.putAll(volumes);
+        startSlowly(1);
+        startSlowly(3);
+
+        hosts.awaitVote(1, 1);
+        hosts.awaitVote(3, 1);
+        hosts.write(1, 1, "second");
+        hosts.awaitLines(3, 1, "first", "second");
+    }
+
+    private void startSlowly(long id) throws IOException {
+        Journal state = new Journal();
+        state.whenRecovering(() -> cluster.loops.runFor(Duration.ofMillis(300)));
+        hosts.open(id);
+        hosts.start(id, ThreeVoters.CONFIG, state);
+    }
+
+    /** Member 3 is away during the repair, and still names the lost run. It must record the new one, or it would miss the next loss. */
+    @Test
+    void directoryThatHasVotedIsNotProvisionalAfterItsRestart() throws IOException {
+        voters.addLearner(4);
+        hosts.crash(4);
+        voters.restartOn(1, new MemoryDisk());
+        hosts.awaitVote(1, 1);
+        hosts.crash(1);
+        hosts.open(1);
+        hosts.open(4);
+        hosts.startStored(4);
+        hosts.startStored(1);
+        hosts.pause();
+
+        assertThat(hosts.node(1, 1).running().recovery().votingRight().hasAnswerOf(4)).isTrue();
+    }
+
+    /** The leader still hears the true process of member 3, so the stray one cannot record its loss for some seconds. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void strayMemberTakesNothingFromTheTrueLeader(boolean needsSnapshot) throws IOException {
+        Hosts other = new Hosts(0);
+        other.open(3); // In this order, it draws other runs than the true hosts.
+        other.open(1);
+        other.start(1, ThreeVoters.CONFIG);
+        other.start(3, ThreeVoters.CONFIG);
+        other.write(1, 1, "wrong");
+        while (other.node(3, 1).status().term() < hosts.node(2, 1).status().term()) {
+            other.lead(other.node(1, 1).status().isLeader() ? 3 : 1, 1);
+        }
+        other.pause();
+        assertThat(other.node(3, 1).status().last()).isEqualTo(hosts.node(2, 1).status().last());
+        MemoryDisk stray = other.cluster.disk(3).afterCrash();
+        if (needsSnapshot) {
+            cluster.loses = parcel -> parcel.to() == 3 && parcel.message().isPresent();
+            voters.writeMany();
+        }
+
+        voters.restartOn(3, stray);
+        cluster.loses = parcel -> false;
+        hosts.write(2, 1, "true");
+        hosts.pause();
+        hosts.pause();
+
+        assertThat(hosts.journal(3, 1).lines()).containsExactly("wrong");
+        assertThat(hosts.node(3, 1).running().group().status().failure())
+                .containsInstanceOf(LeftBehindException.class);
+    }
+
     /** All have started on empty directories, so each side has recorded a run that the other lacks. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -65,8 +65,11 @@ public final class MessageFilter {
         if (now.has(Fact.ON_ITS_OWN)) {
             return new Drop(Reason.OTHER_HISTORY);
         }
-        return now.terms().ownPart(header) == null
-                ? new Drop(Reason.OTHER_GENERATION)
+        if (now.terms().ownPart(header) == null) {
+            return new Drop(Reason.OTHER_GENERATION);
+        }
+        return now.has(Fact.MAY_BE_DISOWNED) || mayBeStrayTo(now)
+                ? new Drop(Reason.MAY_BE_STRAY)
                 : new Pass(header);
     }
 
@@ -93,13 +96,18 @@ public final class MessageFilter {
         if (now.has(Fact.ON_ITS_OWN) && isForwarded && now.members().lacks(message.from())) {
             return Reason.NOT_A_MEMBER;
         }
-        if (now.has(Fact.MAY_BE_DISOWNED)) {
+        if (now.has(Fact.MAY_BE_DISOWNED) || (isFromLeader(message) && mayBeStrayTo(now))) {
             return Reason.MAY_BE_STRAY;
         }
         if ((isVote || isPreVote) && now.has(Fact.SENDER_FOUNDED_APART)) {
             return Reason.OTHER_MEMBER_LIST;
         }
         return isVote && !now.has(Fact.SENDER_ANSWERED) ? Reason.NOT_CHECKED : null;
+    }
+
+    /* The state may be the only copy of another history, so the sender's entries must neither extend nor replace it. */
+    private static boolean mayBeStrayTo(Situation now) {
+        return now.has(Fact.SENDER_MAY_SHOW_STRAY) && Generations.isPastStart(now.last());
     }
 
     /* Only responses can fail to count (docs/spec/Binding.tla). */

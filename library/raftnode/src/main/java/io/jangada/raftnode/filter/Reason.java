@@ -17,7 +17,7 @@ public enum Reason {
     REFUSED_RUN,
     /** A sole founder on an empty directory may lead in its old term again. Its former followers still forward their requests to it. */
     NOT_A_MEMBER,
-    /** This member's log may stem from another history, and the next report of a peer tells. */
+    /** This member's log may stem from another history, and a peer's next report or answer tells. */
     MAY_BE_STRAY,
     /** The sender has founded the group with other members. The majorities of two lists need not overlap. */
     OTHER_MEMBER_LIST,

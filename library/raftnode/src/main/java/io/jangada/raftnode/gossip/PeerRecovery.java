@@ -83,7 +83,7 @@ public final class PeerRecovery {
         this.ledger = ledger;
         this.scope = scope;
         losses = file;
-        witnesses = new Witnesses(file, groups, ledger, scope);
+        witnesses = new Witnesses(file, ledger, scope);
         check = new LossCheck(file, groups, ledger, witnesses, scope, clock);
         withoutData = new GroupsWithoutData(file, groups, ledger);
         reports = new OwnReports(file, groups, ledger, witnesses);
@@ -228,6 +228,11 @@ public final class PeerRecovery {
         group.inbox().post(new GroupEvent.RivalHeard(
                 new Member(leader, last == null ? List.of() : last.addresses()),
                 witnesses.knewLostRun(leader)));
+    }
+
+    /** See {@link LossCheck#mayShowStrayLog}. Any thread. */
+    public boolean mayShowStrayLog(long leader, Recovery group) {
+        return check.mayShowStrayLog(leader, group);
     }
 
     /** Whether the next report of a refused peer may show that the log of {@code group} is stray. Any thread. */

@@ -94,6 +94,8 @@ public record MessageGate(RunningNode<?> node) {
         maybeAdd(facts, Fact.BACKLOGGED, node.host.writer.waitingBytes() > WAITING_BYTES_MAX);
         maybeAdd(facts, Fact.REFUSES_COMMANDS, node.group.leads() && status.refusal().isPresent());
         maybeAdd(facts, Fact.SENDER_REFUSED, node.host.ledger.isRefused(sender));
+        maybeAdd(facts, Fact.SENDER_MAY_SHOW_STRAY,
+                node.host.recovery.mayShowStrayLog(sender, recovery));
         maybeAdd(facts, Fact.SENDER_ANSWERED, right.hasAnswerOf(sender));
         maybeAdd(facts, Fact.SENDER_CONFIRMS_LIST, list.isConfirmedBy(sender));
         maybeAdd(facts, Fact.SENDER_DENIES_LIST, list.isDeniedBy(sender));

@@ -15,10 +15,13 @@ import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.SnapshotProgress;
+import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.SupersededException;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.LazyApplies;
+import io.jangada.raftnode.checks.CommitWatch;
 import io.jangada.raftnode.checks.Comparisons;
 import io.jangada.raftnode.checks.Diagnosis;
 import io.jangada.raftnode.checks.FirstStates;
@@ -114,6 +117,7 @@ public final class RunningNode<R> {
     /** Empty unless this member is one of several founders with a first state. */
     final Optional<FirstStates> firstStates;
     final Diagnosis diagnosis;
+    private final CommitWatch commitWatch;
     final FounderCheck founderCheck;
     /** The parts, in the order in which they tick and stop. */
     final List<GroupPart> all;
@@ -212,11 +216,12 @@ public final class RunningNode<R> {
         firstStates = firstChecksum.stream()
                 .mapToObj(checksum -> new FirstStates(group, host.questions, checksum)).findAny();
         diagnosis = new Diagnosis(recovery, host.peers);
+        commitWatch = new CommitWatch(group, host.ledger, this::mayStayBehind);
         founderCheck = new FounderCheck(recovery, host.ledger, choice);
         all = Stream.concat(
                 Stream.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, recovery,
-                        membership, log, snapshots, comparisons, diagnosis, leadership,
-                        founderCheck),
+                        membership, log, snapshots, comparisons, diagnosis, commitWatch,
+                        leadership, founderCheck),
                 firstStates.stream()).toList();
 
         storage.flow().wakeWith(() -> loop.handle(new GroupEvent.TurnBegan()));
@@ -275,6 +280,22 @@ public final class RunningNode<R> {
 
     public GroupDetails details() {
         RaftStatus status = status();
+        List<GroupProblem> problems = causes(status);
+        if (problems.isEmpty()) {
+            commitWatch.problem().ifPresent(problems::add);
+        }
+        return new MemberDetails(group.id(), Generations.of(status.last().term()),
+                host.settings.version(), status, diagnosis.followers(), problems);
+    }
+
+    private boolean mayStayBehind() {
+        return !causes(status()).isEmpty()
+                || snapshots.progress().stream().map(SnapshotProgress::step)
+                        .anyMatch(step -> step == Step.RECEIVING || step == Step.RESTORING);
+    }
+
+    /* The problems whose cause this member knows. */
+    private List<GroupProblem> causes(RaftStatus status) {
         List<GroupProblem> problems = new ArrayList<>(
                 diagnosis.problems(status, failureLog().entries()));
         founderCheck.explainWait(status.last()).ifPresent(
@@ -285,8 +306,7 @@ public final class RunningNode<R> {
             problems.addAll(snapshots.problems());
             firstStates.flatMap(FirstStates::problem).ifPresent(problems::add);
         }
-        return new MemberDetails(group.id(), Generations.of(status.last().term()),
-                host.settings.version(), status, diagnosis.followers(), problems);
+        return problems;
     }
 
     FailureLog failureLog() {

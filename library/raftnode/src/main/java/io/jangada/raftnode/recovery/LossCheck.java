@@ -86,6 +86,13 @@ public final class LossCheck {
         }
     }
 
+    /** Whether {@code leader} may be about to show that the log of {@code group} is stray. Any thread. */
+    public boolean mayShowStrayLog(long leader, Recovery group) {
+        Run named = ledger.namedBy(leader);
+        return named == null || !witnesses.mayFollow(leader, named)
+                || spared.isFormerMember(leader, group);
+    }
+
     /** Takes the runs and the logs in the report of {@code peer}. */
     public void receiveReport(long peer, Report report) {
         witnesses.receiveReport(peer, report);
@@ -171,7 +178,8 @@ public final class LossCheck {
                 }
             });
         }
-        forEach(answer.bindings(), Recovery::peerBinds);
+        forEach(answer.bindings(), (group, binding) -> group.peerBinds(binding,
+                ledger.lastReport(peer, group.id()).durable()));
         answer.voterIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
                 .filter(group -> group.votingRight().state() == State.LOST_DATA && !file.isFull())
                 .forEach(group -> OlderRepair.storeRole(file, group.id()));
@@ -212,7 +220,12 @@ public final class LossCheck {
                 }
             }
         }
-        scope.record(file.saved().run(), decided);
+        record(file.saved().run(), decided);
+    }
+
+    private void record(Run lost, Set<Long> started) {
+        scope.record(lost, started,
+                groups.stream().noneMatch(group -> group.votingRight().mayVoteBesidePeer()));
     }
 
     /*
@@ -228,11 +241,11 @@ public final class LossCheck {
             isRecorded &= !scope.covers(group.id()) || recordLoss(group, peer, run);
         }
         StrayLogs strays = ledger.strays();
-        if (witnesses.isLoneStranger(peer) && strays.mayHaveBegunAgain(run)
-                && !strays.areMarked()) {
-            strays.mark(); // At once: a leader that never met this member may begin the repair.
-        } else if (isRecorded && !file.isFull() && spared.mark()) {
-            scope.record(run, started);
+        // At once: a leader that never met this member may begin the repair.
+        boolean areMarked = !witnesses.isLoneStranger(peer) || !strays.mayHaveBegunAgain(run)
+                || strays.markAfterProof(ledger.of(peer)::reports);
+        if (areMarked && isRecorded && !file.isFull() && spared.mark()) {
+            record(run, started);
         }
     }
 

@@ -110,14 +110,13 @@ public final class LossScope {
         lastLoss = Found.IN_THIS_RUN;
     }
 
-    /** Stores the lost {@code run}, together with a loss for each group on the disk. Those that have {@code started} record their own. */
-    void record(Run run, Set<Long> started) {
-        file.update(record -> {
-            if (!record.lostRuns.contains(run)) {
-                coverStoredGroups(started);
-                record.addLostRun(run);
-            }
-        }, this::setMark);
+    /**
+     * Stores the lost {@code run}, together with a loss for each group on the disk. Those that have {@code started} record their own.
+     *
+     * @param isProvisional false if a group that the loss does not cover votes beside a peer
+     */
+    void record(Run run, Set<Long> started, boolean isProvisional) {
+        file.addLostRun(run, isProvisional, () -> coverStoredGroups(started), this::setMark);
     }
 
     /* No other member could repair an only voter. But a log without entries may come from a split that this run has replayed. */

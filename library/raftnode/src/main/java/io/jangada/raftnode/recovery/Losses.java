@@ -17,4 +17,7 @@ public interface Losses {
 
     /** Deletes the record of the loss; {@code then} runs on the node loop once that is durable. */
     void remove(long group, Runnable then);
+
+    /** Records that the directory is no longer provisional, ahead of all later writes to the log. Node loop. */
+    void votesBesidePeer();
 }

@@ -3,6 +3,7 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.WalIdentity;
@@ -42,6 +43,8 @@ public final class MemberFile implements Losses {
     private final Queue<Runnable> changes = new ConcurrentLinkedQueue<>();
     /** Written by the WAL loop, read by any thread. */
     private volatile OnDisk disk;
+    /** False if the record is surely not provisional after the waiting changes. Belongs to the node loop. */
+    private boolean mayBeProvisional;
 
     private record OnDisk(MemberRecord saved, boolean isFull) {}
 
@@ -68,6 +71,7 @@ public final class MemberFile implements Losses {
         file.write(next.encode());
         disk = new OnDisk(new MemberRecord(next.encode()), false);
         lost.addAll(next.losses.keySet());
+        mayBeProvisional = next.isProvisional;
     }
 
     private static MemberRecord read(SlotFile file, WalIdentity identity) {
@@ -188,6 +192,30 @@ public final class MemberFile implements Losses {
         recovered.add(group);
         lost.remove(group);
         update(record -> record.losses.remove(group), then);
+    }
+
+    /**
+     * Stores a lost {@code run}, unless the record has it. Node loop.
+     *
+     * @param before makes further changes in the same write
+     */
+    void addLostRun(Run run, boolean isProvisional, Runnable before, Runnable then) {
+        mayBeProvisional |= isProvisional;
+        update(record -> {
+            if (!record.lostRuns.contains(run)) {
+                before.run();
+                record.addLostRun(run);
+                record.isProvisional = isProvisional;
+            }
+        }, then);
+    }
+
+    @Override
+    public void votesBesidePeer() {
+        if (mayBeProvisional) {
+            mayBeProvisional = false;
+            update(record -> record.isProvisional = false, () -> {});
+        }
     }
 
     /** Forgets which groups have recovered in this run. */

@@ -39,6 +39,13 @@ public final class MemberRecord {
      */
     static final int LOGS_MAX = 1_000;
 
+    /*
+     * A lost run has a field in which the first releases wrote a group, and later ones 0. No release reads it. It now holds
+     * isProvisional, as one of two values that no program would choose for a group.
+     */
+    private static final long PROVISIONAL = 0x9e37_79b9_7f4a_7c15L;
+    private static final long HAS_VOTED = PROVISIONAL + 1;
+
     /** By group, the term and the commit index that a peer has reported, up to its {@code run}. */
     record Logs(Run run, Map<Long, EntryId> durable) {}
 
@@ -52,6 +59,11 @@ public final class MemberRecord {
     final Map<Long, Boolean> losses;
     /** This member's runs that a peer knew and the directory did not. If another peer names one of them, that is no new loss. */
     final List<Run> lostRuns;
+    /**
+     * Whether this directory has lost a run, and has not voted beside a peer since then. It may be the wrong directory, so the peers keep
+     * the lost run (docs/spec/Witness.tla).
+     */
+    boolean isProvisional;
     /** By peer, how far its logs were durable at the last save. */
     final Map<Long, Logs> logs;
 
@@ -62,8 +74,8 @@ public final class MemberRecord {
         runNumber = in.int64();
         nonces = in.list(RUNS_MAX, in::int64);
         peers = in.map(PEERS_MAX, () -> Run.read(in));
-        losses = new LinkedHashMap<>(in.map(LOSSES_MAX, () -> skipUnused(in).flag()));
-        lostRuns = in.list(RUNS_MAX, () -> Run.read(skipUnused(in)));
+        losses = new LinkedHashMap<>(in.map(LOSSES_MAX, () -> skipToken(in).flag()));
+        lostRuns = in.list(RUNS_MAX, () -> readLostRun(in));
         logs = in.map(PEERS_MAX, () -> new Logs(Run.read(in), in.map(LOGS_MAX, in::entryId)));
         if (in.hasMore()) {
             throw new MalformedFieldException(
@@ -72,10 +84,17 @@ public final class MemberRecord {
         }
     }
 
-    /* The format has room for a loss's token, and for a lost run's group. Earlier versions wrote them. */
-    private static FieldReader skipUnused(FieldReader in) {
+    /* The format has room for a loss's token. Earlier versions wrote it. */
+    private static FieldReader skipToken(FieldReader in) {
         in.int64();
         return in;
+    }
+
+    /* After an earlier release, a directory with a loss is provisional until one of its groups shows the opposite. */
+    private Run readLostRun(FieldReader in) {
+        long stored = in.int64();
+        isProvisional = stored == PROVISIONAL || (stored != HAS_VOTED && !losses.isEmpty());
+        return Run.read(in);
     }
 
     /** The record of a directory that was never used: run number 0, and five empty collections. */
@@ -91,7 +110,7 @@ public final class MemberRecord {
         out.list(nonces, out::int64);
         out.map(peers, run -> run.write(out));
         out.map(Maps.first(losses, LOSSES_MAX), wasVoter -> out.int64(0).flag(wasVoter));
-        out.list(lostRuns, run -> run.write(out.int64(0)));
+        out.list(lostRuns, run -> run.write(out.int64(isProvisional ? PROVISIONAL : HAS_VOTED)));
         int logsPerPeer = LOGS_MAX / Math.clamp(logs.size(), 1, PEERS_MAX);
         out.map(Maps.first(logs, PEERS_MAX), peer -> {
             peer.run().write(out);

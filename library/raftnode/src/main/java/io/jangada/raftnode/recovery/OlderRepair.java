@@ -4,6 +4,7 @@ package io.jangada.raftnode.recovery;
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.RepairEntries;
 import io.jangada.raftnode.protocol.internal.Report;
@@ -65,6 +66,17 @@ public final class OlderRepair {
      */
     static boolean hasPassed(Binding told, Binding stored, long startIndex) {
         return stored.logId() < told.logId() && told.logId() <= startIndex;
+    }
+
+    /**
+     * Whether a peer keeps the binding {@code told}, although it has committed the entry that has cleared it. An earlier release has then
+     * applied that entry there. Any log of the member counts, so the member may take the ID that this peer expects.
+     *
+     * @param own the last binding that the member knows of itself
+     */
+    static boolean hasMissedClearing(Binding told, EntryId peerLog, Binding own) {
+        return own.isCleared() && told.at().compareTo(own.at()) < 0
+                && peerLog.index() >= own.at().index();
     }
 
     /** Stores what a leader has told this member about its role, in a group with a loss. */

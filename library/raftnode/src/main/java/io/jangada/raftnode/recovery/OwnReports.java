@@ -82,7 +82,7 @@ public final class OwnReports {
         Run named = witnesses.namedBy(peer);
         return new Report(record.run(), witnesses.mayFollow(peer, named) ? named : Run.NONE,
                 record.peers.getOrDefault(peer, Run.NONE), asks, logs, losses, logIds,
-                record.ranElsewhere(named) && (groups.isEmpty() || witnesses.hasLostAll()),
+                record.ranElsewhere(named) && record.isProvisional,
                 witnesses.isDisowned(named));
     }
 

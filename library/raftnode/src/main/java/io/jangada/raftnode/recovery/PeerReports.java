@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reports and promises of one peer, by group. Reports come in introductions, which name all groups, or in pages, which name the changes.
@@ -48,6 +49,8 @@ final class PeerReports {
     private boolean hasReportedAll;
     /** Whether this member does not accept the current run. Written by the network's thread, read by any thread. */
     private volatile boolean isRefused;
+    /** This member's run in the last report; null before the first. Written by the network's thread, read by any thread. */
+    private volatile @Nullable Run named;
     /** Speaks for the groups that no report names. Written under the lock, read by any thread. */
     private volatile Report others = SILENT;
 
@@ -81,6 +84,11 @@ final class PeerReports {
         isRefused = isNow;
     }
 
+    @Nullable
+    Run named() {
+        return named;
+    }
+
     boolean reports(long group) {
         return reports.containsKey(group);
     }
@@ -88,6 +96,7 @@ final class PeerReports {
     /** Keeps the report of an introduction, and returns the groups whose reports have changed. */
     synchronized Set<Long> remember(Report report) {
         Set<Long> changed = maybeBeginRun(report.run());
+        named = report.known();
         if (!report.isPaged() && lastPage == 0) {
             Set<Long> gone = new HashSet<>(reports.keySet());
             gone.removeAll(report.groups());
@@ -102,6 +111,7 @@ final class PeerReports {
     synchronized Set<Long> remember(ReportPage page) {
         Set<Long> changed = maybeBeginRun(page.report().run());
         if (page.number() > lastPage) {
+            named = page.report().known();
             if (lastPage == 0 || page.number() > lastPage + 1) {
                 firstPage = page.number();
                 hasReportedAll = false;

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the runs and the promises of the peers, and answers their reports; {@link LossCheck} is the side that asks. It accepts a
@@ -103,6 +104,13 @@ public final class PromiseLedger {
     public boolean isRefused(long peer) {
         PeerReports known = peers.get(peer);
         return known != null && known.isRefused();
+    }
+
+    /** This member's run in the last report of {@code peer}; null before the first. Any thread. */
+    @Nullable
+    Run namedBy(long peer) {
+        PeerReports known = peers.get(peer);
+        return known == null ? null : known.named();
     }
 
     /** Whether {@code peer} is known to run a release without bindings. Any thread. */

@@ -101,12 +101,22 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
         }
     }
 
-    /** Takes this member's binding from a peer's answer. */
-    void peerBinds(Binding binding) {
+    /** Takes this member's binding from the answer of a peer, whose log is durable up to {@code peerLog}. */
+    void peerBinds(Binding binding, EntryId peerLog) {
         if (fence.isOwn(binding.at().term()) && !group.isStopped()) {
             bindings.learn(group.memberId(), binding);
+            if (votingRight.state() != VotingRight.State.LOST_DATA
+                    && binding.logId() > bindings.ownLogId()
+                    && OlderRepair.hasMissedClearing(binding, peerLog, ownBinding())) {
+                bindings.claim(binding);
+                saveBindings();
+            }
             votingRight.advance();
         }
+    }
+
+    Binding ownBinding() {
+        return bindings.of(group.memberId());
     }
 
     /** Makes the bindings durable in the background. */
@@ -167,7 +177,7 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
      * @param knewLostRun whether that leader has named a run that this member has lost
      */
     public void rivalHeard(Member leader, boolean knewLostRun) {
-        if (knewLostRun && bindings.of(group.memberId()).equals(Binding.NONE)) {
+        if (knewLostRun && ownBinding().equals(Binding.NONE)) {
             votingRight.lost(
                     "this member used to run on a different data directory, according to the group's leader %x"
                             .formatted(leader.id()));

@@ -9,13 +9,14 @@ import java.util.List;
 
 /**
  * Keeps the proof of a host's first loss for the groups that it spares. An only voter continues after a loss that outsiders prove, because
- * nobody could repair it. But the lost disk may have had other members in that group, which are away. When one returns that this log
- * does not name, the log becomes {@linkplain StrayLogs stray}, however often the member has restarted. Belongs to the node loop.
+ * nobody could repair it. A group whose voters have all met this directory gets an ordinary repair. But the lost disk may have had other
+ * members in such a group, which are away. When one returns that this log does not name, the log becomes {@linkplain StrayLogs stray},
+ * however often the member has restarted. Belongs to the node loop, unless a method says otherwise.
  */
 record SparedLogs(StrayLogs strays, Witnesses witnesses) {
 
     /**
-     * Marks the logs that the loss which is being recorded spares. A later loss marks none: its witness may be a former member that knows
+     * Marks the only voter's logs for the loss that is being recorded. A later loss marks none: its witness may be a former member that knows
      * an earlier disk.
      *
      * @return whether the marks are durable
@@ -24,13 +25,8 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
         if (!strays.file().saved().lostRuns.isEmpty()) {
             return true;
         }
-        List<Long> spared = strays.stored().get().stream().filter(this::isSpared)
-                .map(StoredGroup::group).toList();
-        boolean areMarked = strays.areMarked(spared, Doubt.SPARED);
-        if (!areMarked) {
-            strays.mark(spared, Doubt.SPARED);
-        }
-        return areMarked;
+        return strays.mark(strays.stored().get().stream().filter(this::isSpared)
+                .map(StoredGroup::group).toList(), Doubt.SPARED);
     }
 
     /* A stored group may have grown since its snapshot. It then gets a loss, and its repair clears the mark. */
@@ -47,19 +43,24 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
 
     /** Takes the term and the commit index that {@code peer} has in {@code group}. */
     void peerHas(long peer, Recovery group, EntryId log) {
-        long id = group.id();
-        if (strays.bindings().doubt(id) != Doubt.SPARED || !witnesses.knewLostRun(peer)) {
-            return;
-        }
-        boolean hasCurrentMembers = group.votingRight().isAlone()
-                || group.status().servedTerm() != 0;
-        boolean mayHaveJoined = group.members().contains(peer) || group.bindings().has(peer);
-        if (hasCurrentMembers && !mayHaveJoined && Generations.isPastStart(log) && group.isOwn(log)
+        if (isFormerMember(peer, group) && Generations.isPastStart(log) && group.isOwn(log)
                 && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
-            strays.mark(List.of(id), Doubt.STRAY);
+            strays.mark(List.of(group.id()), Doubt.STRAY);
             group.votingRight()
                     .lost(("peer %x has log entries of the group, and reports that this member used to run on a"
                             + " different data directory").formatted(peer));
         }
+    }
+
+    /** Whether {@code peer} knew the lost disk, and cannot have its entries of {@code group} from the spared log. Any thread. */
+    boolean isFormerMember(long peer, Recovery group) {
+        if (strays.bindings().doubt(group.id()) != Doubt.SPARED || !witnesses.knewLostRun(peer)) {
+            return false;
+        }
+        VotingRight right = group.votingRight();
+        // A member with a loss cannot wait for the current members, because the leader that names them may be this peer.
+        boolean mayTrustList = right.isAlone() || group.status().servedTerm() != 0
+                || right.hasUnprovenEntries();
+        return mayTrustList && !group.members().contains(peer) && !group.bindings().has(peer);
     }
 }

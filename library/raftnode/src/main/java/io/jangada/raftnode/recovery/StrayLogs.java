@@ -13,8 +13,10 @@ import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -25,9 +27,10 @@ import java.util.stream.Stream;
  * would take the wrong entries for its own. Three things show that:
  *
  * <ul>
- * <li>A peer that has never met this directory proves its first loss, by a run of another directory.
+ * <li>A peer that has never met this directory proves its first loss, by a run of another directory. That peer runs the group, or the
+ *     group has a voter that this directory has never met. Otherwise the host may just have been reinstalled, and joined a true group.
  * <li>A peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this directory has recorded.
- * <li>A peer has entries of a group that this member has continued alone: see {@link SparedLogs}.
+ * <li>A peer outside the group's list has entries of a group that the first loss has spared: see {@link SparedLogs}.
  * </ul>
  *
  * <p>Thread-safe: immutable.
@@ -55,21 +58,55 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
                 group == null ? Stream.empty() : group.status().electorate().voters().stream());
     }
 
-    /** Whether each log with a loss and with entries has its mark on the disk. */
-    boolean areMarked() {
-        return areMarked(suspects(), Doubt.STRAY);
+    /**
+     * Marks the logs with a loss and with entries, after a stranger's proof. Those that the proof does not concern are spared.
+     *
+     * @param isRunByStranger tests a group's number
+     * @return whether the marks are durable
+     */
+    boolean markAfterProof(LongPredicate isRunByStranger) {
+        List<Long> stray = new ArrayList<>();
+        List<Long> spared = new ArrayList<>();
+        for (StoredGroup log : suspects()) {
+            long id = log.group();
+            boolean isStray = bindings.doubt(id) == Doubt.STRAY || isRunByStranger.test(id)
+                    || hasUnmetVoter(log);
+            (isStray ? stray : spared).add(id);
+        }
+        boolean areStraysMarked = mark(stray, Doubt.STRAY);
+        return mark(spared, Doubt.SPARED) && areStraysMarked;
     }
 
-    boolean areMarked(List<Long> logs, Doubt doubt) {
+    /* A snapshot may name a dead voter that this member has replaced. But a founder counts after its removal: it may have the true log. */
+    private boolean hasUnmetVoter(StoredGroup log) {
+        Recovery group = groups.get(log.group());
+        Stream<Long> voters = group != null && Generations.isPastStart(log.mark().id())
+                ? group.status().electorate().voters().stream()
+                : voters(log);
+        MemberRecord record = file.saved();
+        return voters.anyMatch(
+                voter -> voter != record.identity.memberId() && !record.peers.containsKey(voter));
+    }
+
+    /** Whether each log with a loss and with entries has its mark on the disk. */
+    boolean areMarked() {
+        return areMarked(numbers(suspects()), Doubt.STRAY);
+    }
+
+    private boolean areMarked(List<Long> logs, Doubt doubt) {
         return logs.stream().allMatch(id -> bindings.doubt(id) == doubt && bindings.isSaved(id));
     }
 
-    /** Marks those logs at once, and stores that in the background. */
+    /** Marks those logs as stray. */
     void mark() {
-        mark(suspects(), Doubt.STRAY);
+        mark(numbers(suspects()), Doubt.STRAY);
     }
 
-    void mark(List<Long> logs, Doubt doubt) {
+    /** Marks {@code logs} at once, and stores that in the background. Returns whether the marks are already durable. */
+    boolean mark(List<Long> logs, Doubt doubt) {
+        if (areMarked(logs, doubt)) {
+            return true;
+        }
         logs.forEach(id -> bindings.mark(id, doubt));
         fileWork.execute(() -> {
             try {
@@ -83,16 +120,21 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
                         failed);
             }
         });
+        return false;
     }
 
-    private List<Long> suspects() {
+    private List<StoredGroup> suspects() {
         return stored.get().stream().filter(LossScope::hasEntries).filter(log -> {
             Recovery group = groups.get(log.group());
             return group == null
                     ? file.has(log.group()) || (scope.covers(log.group())
                             && log.mark().confState().voters().size() > 1)
                     : group.votingRight().hasUnprovenEntries();
-        }).map(StoredGroup::group).toList();
+        }).toList();
+    }
+
+    private static List<Long> numbers(List<StoredGroup> logs) {
+        return logs.stream().map(StoredGroup::group).toList();
     }
 
     /** Called when a group starts with {@code log}. Clears its mark if it has given up its entries, or begins a recovered generation. Blocks. */

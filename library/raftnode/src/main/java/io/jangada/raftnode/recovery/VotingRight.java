@@ -207,6 +207,11 @@ public final class VotingRight {
         return OnlyVoter.is(start.member(), conf) && knowsMembers();
     }
 
+    /** Whether this member votes in a group with other voters, or only waits for their answers. An only voter promises them nothing. */
+    boolean mayVoteBesidePeer() {
+        return state != State.LOST_DATA && knowsMembers() && !isAlone();
+    }
+
     /** Whether this member ignores other leaders and candidates, because it is the only voter or was left behind. */
     public boolean isOnItsOwn() {
         return state == State.LOST_DATA ? isLeftBehind() : isAlone();
@@ -432,6 +437,9 @@ public final class VotingRight {
     }
 
     private void report() {
+        if (mayVoteBesidePeer()) {
+            losses.votesBesidePeer(); // Before it asks, because the peers record no provisional run.
+        }
         events.accept(new GroupEvent.RecoveryAdvanced(votes()));
         if (isUnderRepair(membership.get()) && knowsMembers()) {
             wasUnderRepair = true;

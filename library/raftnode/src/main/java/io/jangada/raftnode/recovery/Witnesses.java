@@ -5,8 +5,6 @@ import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
-import io.jangada.raftnode.recovery.VotingRight.State;
-import io.jangada.raftnode.state.Groups;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +30,6 @@ public final class Witnesses {
     }
 
     private final MemberFile file;
-    private final Groups<Recovery> groups;
     private final PromiseLedger ledger;
     private final LossScope scope;
     /** By peer, this member's run that the peer has recorded. */
@@ -46,10 +43,8 @@ public final class Witnesses {
     /** Those of them that a peer named from a directory whose runs this member had not accepted. */
     private final Set<Run> disowned = ConcurrentHashMap.newKeySet();
 
-    public Witnesses(MemberFile file, Groups<Recovery> groups, PromiseLedger ledger,
-            LossScope scope) {
+    public Witnesses(MemberFile file, PromiseLedger ledger, LossScope scope) {
         this.file = file;
-        this.groups = groups;
         this.ledger = ledger;
         this.scope = scope;
     }
@@ -79,7 +74,7 @@ public final class Witnesses {
         if (mayFollow(peer, run)) {
             return Verdict.NO_LOSS;
         }
-        if (ledger.doubts(peer) && !hasLostAll()) {
+        if (ledger.doubts(peer) && !file.saved().isProvisional) {
             return Verdict.UNDECIDED; // Each doubts the other. A third member settles that.
         }
         if (mayHaveGoneBack(peer)) {
@@ -103,12 +98,6 @@ public final class Witnesses {
     /* The peer had accepted this run. Either another process has followed, or the peer is an older copy. Its own check tells which. */
     private boolean mayHaveGoneBack(long peer) {
         return acceptedBy.contains(peer) && !ledger.of(peer).anyReport(GroupReport::votes);
-    }
-
-    /** Whether this member can promise its peers nothing before a repair. An only voter promises them nothing anyway. Any thread. */
-    boolean hasLostAll() {
-        return !file.saved().losses.isEmpty() && groups.stream().map(Recovery::votingRight)
-                .allMatch(right -> right.state() == State.LOST_DATA || right.isAlone());
     }
 
     /**

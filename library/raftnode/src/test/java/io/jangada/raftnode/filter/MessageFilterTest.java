@@ -54,6 +54,10 @@ class MessageFilterTest {
             proposal        | ON_ITS_OWN                       | pass
             proposal        | outsider                         | pass
             append          | MAY_BE_DISOWNED                  | drop may-be-stray
+            append          | SENDER_MAY_SHOW_STRAY            | drop may-be-stray
+            heartbeat       | SENDER_MAY_SHOW_STRAY            | drop may-be-stray
+            first-entries   | SENDER_MAY_SHOW_STRAY empty LIST_CONFIRMED | pass
+            acknowledgement | SENDER_MAY_SHOW_STRAY            | pass
             campaign        | SENDER_FOUNDED_APART             | drop other-member-list
             pre-vote        | SENDER_FOUNDED_APART             | drop other-member-list
             append          | SENDER_FOUNDED_APART             | pass
@@ -100,6 +104,9 @@ class MessageFilterTest {
             ON_ITS_OWN       | true  | drop other-history
             later-generation | true  | drop other-generation
             LOST_DATA empty  | true  | pass
+            MAY_BE_DISOWNED  | true  | drop may-be-stray
+            SENDER_MAY_SHOW_STRAY       | true | drop may-be-stray
+            SENDER_MAY_SHOW_STRAY empty | true | pass
             """)
     void snapshotNeedsATrustedSender(String situation, boolean isWellAddressed, String expected) {
         assertThat(describe(

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DiskCall;
@@ -18,8 +20,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberFileTest {
     private static final Path FILE = Path.of("/member/wal/member");
@@ -55,6 +60,36 @@ class MemberFileTest {
         assertThat(durable).containsExactly("first", "second");
         assertThat(failures).isEmpty();
         assertThat(open(1).saved().run().number()).isEqualTo(4);
+    }
+
+    @Test
+    void directoryIsProvisionalFromEachLossUntilItVotes() throws IOException {
+        for (long lost = 1; lost <= 2; lost++) {
+            open(1).addLostRun(new Run(9, lost), true, () -> {}, () -> {});
+            loops.runFor(Duration.ofMillis(1));
+            MemberFile restarted = open(1);
+            assertThat(restarted.saved().isProvisional).isTrue();
+
+            restarted.add(5);
+            restarted.votesBesidePeer();
+            loops.runFor(Duration.ofMillis(1));
+            assertThat(open(1).saved().isProvisional).isFalse();
+        }
+    }
+
+    /** The first releases wrote a group beside the lost run, and later ones 0. */
+    @ParameterizedTest
+    @CsvSource({"0, true", "0, false", "1, true", "1, false"})
+    void recordOfAnEarlierReleaseIsProvisionalIfItHasALoss(long group, boolean hasLoss) {
+        FieldWriter out = new FieldWriter().int64(7).int64(1).int64(1);
+        out.list(List.of(11L), out::int64);
+        out.map(Map.of(), peer -> {});
+        out.map(hasLoss ? Map.of(1L, false) : Map.<Long, Boolean>of(),
+                wasVoter -> out.int64(0).flag(wasVoter));
+        out.list(List.of(new Run(9, 1)), run -> run.write(out.int64(group)));
+        out.map(Map.of(), logs -> {});
+
+        assertThat(new MemberRecord(out.toBytes()).isProvisional).isEqualTo(hasLoss);
     }
 
     @Test

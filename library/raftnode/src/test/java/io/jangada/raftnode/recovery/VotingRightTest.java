@@ -90,6 +90,9 @@ class VotingRightTest {
         }
 
         @Override
+        public void votesBesidePeer() {}
+
+        @Override
         public void add(long group) {
             lost = true;
         }

@@ -38,6 +38,11 @@ public record Binding(EntryId at, long logId, long token, boolean owesVote) {
         return token != 0 && token == lossToken && at.index() <= appliedIndex;
     }
 
+    /** Whether an entry has let any log of the member count again. */
+    public boolean isCleared() {
+        return logId == 0 && !equals(NONE);
+    }
+
     public void write(FieldWriter out) {
         out.entryId(at).int64(logId).int64(token).flag(owesVote);
     }

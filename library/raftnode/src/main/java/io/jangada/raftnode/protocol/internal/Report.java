@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * @param durable by group, the term and the commit index on the sender's disk
  * @param losses the groups in which the sender has lost data
  * @param logIds by group, the ID of the sender's log, unless that is 0; since version 6
- * @param isProvisional whether the sender has lost the run that it follows, and can promise nothing before a repair; since version 6
+ * @param isProvisional whether the sender has lost the run that it follows, and has not voted beside a peer since; since version 6
  * @param disowns whether the sender follows a run that it neither had nor has lost; since version 6
  */
 public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,

@@ -1,0 +1,125 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.wal.disk.MemoryDisk;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Host 9 knows the old disk of host 1 from group 2. It proves that loss while host 1 runs group 1 on a new disk. In virtual time. */
+@Tag("slow")
+class ReinstalledHostTest {
+    private static final long OUTSIDER = 9;
+
+    private final Hosts hosts = new Hosts(1);
+    private final Cluster cluster = hosts.cluster;
+
+    ReinstalledHostTest() throws IOException {
+        hosts.open(OUTSIDER);
+        hosts.begin(2, 1, OUTSIDER);
+        hosts.write(1, 2, "other group");
+        hosts.pause();
+        hosts.crash(OUTSIDER);
+    }
+
+    /** The snapshot of host 1 names the voter that it has replaced, even if that one has been dead all along. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void groupThatTheHostHasJoinedGetsARepair(boolean replacesDeadVoter) throws IOException {
+        hosts.crash(1);
+        open(2, 3, 4);
+        hosts.begin(1, 2, 3, 4);
+        hosts.lead(2, 1);
+        hosts.write(2, 1, "true");
+        if (replacesDeadVoter) {
+            hosts.crash(4);
+        }
+        cluster.disks.remove(1L);
+        open(1);
+        hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
+        hosts.done(hosts.node(2, 1).membership().move(4, Hosts.member(1), Cluster.LONG));
+        hosts.pause();
+
+        try (LogLines log = new LogLines()) {
+            proveLoss();
+            hosts.awaitVote(1, 1);
+            assertThat(log.beginningWith("member has caught up and votes again")).hasSize(1);
+        }
+
+        hosts.crash(3);
+        hosts.write(2, 1, "with its acknowledgement");
+        hosts.awaitLines(1, 1, "true", "with its acknowledgement");
+    }
+
+    /** Member 3 has the true log. It would prove nothing later, because the loss is on record by then. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void groupWithAFounderThatTheHostHasNeverMetIsStray(boolean isFounderRemoved)
+            throws IOException {
+        open(2, 3);
+        hosts.begin(1, 1, 2, 3);
+        hosts.write(1, 1, "true");
+        hosts.pause();
+        hosts.crash(3);
+        beginAgain(1, 2);
+        if (isFounderRemoved) {
+            hosts.done(hosts.lead(1, 1).membership().remove(3));
+        }
+
+        proveLoss();
+
+        assertThat(hosts.node(1, 1).running().recovery().votingRight().isLeftBehind()).isTrue();
+    }
+
+    /** All founders are on empty directories. The true group has since got a member that they do not know. */
+    @Test
+    void sparedGroupIsStrayOnceAFormerMemberHasEntries() throws IOException {
+        open(2, 3, 4);
+        hosts.begin(1, 1, 2, 3);
+        hosts.start(4, Hosts.config(1, GroupStart.JOIN, 4));
+        hosts.done(hosts.lead(1, 1).membership().addVoter(Hosts.member(4), Cluster.LONG));
+        hosts.pause();
+        hosts.crash(4);
+        beginAgain(1, 2, 3);
+        List.of(2L, 3L).forEach(hosts::crash);
+        proveLoss();
+        assertThat(hosts.node(1, 1).running().recovery().votingRight().isLeftBehind()).isFalse();
+
+        hosts.open(4);
+        hosts.startStored(4);
+        hosts.pause();
+
+        assertThat(hosts.node(1, 1).running().recovery().votingRight().isLeftBehind()).isTrue();
+    }
+
+    private void open(long... ids) throws IOException {
+        for (long id : ids) {
+            hosts.open(id);
+        }
+    }
+
+    private void beginAgain(long... late) throws IOException {
+        for (long id : late) {
+            hosts.crash(id);
+            cluster.disks.put(id, new MemoryDisk());
+        }
+        for (long id : late) {
+            hosts.open(id);
+            hosts.start(id, ThreeVoters.CONFIG);
+        }
+        hosts.write(1, 1, "wrong");
+        hosts.pause();
+    }
+
+    private void proveLoss() throws IOException {
+        hosts.open(OUTSIDER);
+        hosts.startStored(OUTSIDER);
+        cluster.loops.runFor(Duration.ofSeconds(10));
+    }
+}
