@@ -359,7 +359,8 @@ class MemberScenariosTest {
         cluster.runSeconds(1);
         assertThat(cluster.applied(1)).containsExactly("first", "second");
 
-        cluster.drop(parcel -> parcel.to() == 1 && !has(parcel, Message.Heartbeat.class));
+        // The member gets the leader's reports, which show no loss, but no answer and no entries.
+        cluster.drop(parcel -> parcel.from() == 1 || has(parcel, Message.AppendRequest.class));
         cluster.restartOn(1, copy);
         cluster.runSeconds(1);
 
