@@ -38,6 +38,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /** The metrics of one member. Values that the member has anyway are read when the metrics are; the others are counted. Thread-safe. */
 public final class ServerMetrics {
@@ -89,6 +90,8 @@ public final class ServerMetrics {
      */
     public ServerMetrics(boolean areCallsTimed) {
         grpc = new GrpcMetrics(registry, areCallsTimed);
+        // These reasons show an ignored peer. An alert on their rate needs a series that starts at 0.
+        Stream.of("refused-run", "unproven-log").forEach(filteredMessages::initLabelValues);
         Gauge.builder().name("etcd_server_version")
                 .help("Always 1, labeled with the etcd API version.")
                 .labelNames("server_version").withoutExemplars().register(registry)
