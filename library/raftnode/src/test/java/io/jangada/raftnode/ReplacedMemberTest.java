@@ -70,6 +70,37 @@ class ReplacedMemberTest {
         assertThat(hosts.journal(1, 1).lines()).contains("kept");
     }
 
+    /** The new directory has got no data, but its demotion has outdated the old one. ADR 5 names this cost. */
+    @Test
+    void oldDiskNeedsARepairAfterADemotionAlone() throws IOException {
+        cluster.loses = parcel -> parcel.to() == 1 && parcel.message().isPresent();
+        MemoryDisk old = voters.restartOn(1, new MemoryDisk());
+        cluster.await(() -> bindingOf(1).logId() > 0, "the demotion");
+        long demotion = bindingOf(1).logId();
+        assertThat(hosts.journal(1, 1).lines()).isEmpty();
+
+        voters.restartOn(1, old);
+        cluster.loses = parcel -> false;
+
+        hosts.awaitVote(1, 1);
+        assertThat(bindingOf(1).logId()).isGreaterThan(demotion);
+    }
+
+    @Test
+    void oldDiskThatReturnsInPlaceOfItsReplacementOutdatesIt() throws IOException {
+        MemoryDisk away = voters.restartOn(1, new MemoryDisk());
+        hosts.awaitVote(1, 1);
+        for (int change = 0; change < 2; change++) {
+            long before = bindingOf(1).logId();
+
+            away = voters.restartOn(1, away);
+
+            hosts.awaitVote(1, 1);
+            assertThat(bindingOf(1).logId()).isGreaterThan(before);
+        }
+        hosts.awaitLines(1, 1, "first");
+    }
+
     @Test
     void heartbeatForAnotherProcessCommitsNothing() {
         cluster.hub.isolate(2);

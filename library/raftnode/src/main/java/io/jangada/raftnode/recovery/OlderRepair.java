@@ -70,7 +70,8 @@ public final class OlderRepair {
 
     /**
      * Whether a peer keeps the binding {@code told}, although it has committed the entry that has cleared it. An earlier release has then
-     * applied that entry there. Any log of the member counts, so the member may take the ID that this peer expects.
+     * applied that entry there. This procedure is safe although any log of the member counts, so the member may take the ID that this
+     * peer expects.
      *
      * @param own the last binding that the member knows of itself
      */

@@ -71,8 +71,8 @@ final class StuckElection {
         return Generations.isPastStart(group.core().basicStatus().last())
                 ? ". This can happen when the disks of the voters are restored from copies made at different times. Keep all"
                         + " directories. (1) Check whether a member was started without its data volume. If so,"
-                        + " restart that member on its volume, but only if none of its groups has since been"
-                        + " repaired or declared new (declare-new). (2) In all other cases, recover the group from"
+                        + " restart that member on its volume, but only if no leader has since begun to repair it, and none"
+                        + " of its groups was declared new (declare-new). (2) In all other cases, recover the group from"
                         + " the member with the latest log: compare the"
                         + " last term first, and then the last index. A log with a higher term but a lower index"
                         + " may have diverged, so check its data before you choose it"
