@@ -18,7 +18,6 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.state.GroupEvent;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

@@ -17,9 +17,7 @@ import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Inbox;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Proposals that a follower has forwarded to the leader. Only one copy of each exists. If it
