@@ -302,8 +302,10 @@ class RecoverySpecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
-            narrow; Late = {a}, Reinstalled = TRUE;                   NoTrueLogIsMarked
-            spare;  Members = {a,b}, Successors = {d}, Outsiders = {}; NoStrayLogIsContinued
+            narrow;  Late = {a}, Reinstalled = TRUE;                     NoTrueLogIsMarked
+            promise; Members = {a,b}, Successors = {d}, Outsiders = {};  NoStrayLogIsContinued
+            spare;   Members = {a,b}, Successors = {d};                  NoStrayLogIsContinued
+            keep;    Late = {a,b,c}, Successors = {d};                   NoStrayLogIsContinued
             """)
     void strangerMarksNeitherTooManyLogsNorTooFew(String guard, String constants, String broken)
             throws Exception {
