@@ -74,28 +74,92 @@ class ReinstalledHostTest {
 
         proveLoss();
 
-        assertThat(hosts.node(1, 1).running().recovery().votingRight().isLeftBehind()).isTrue();
+        assertThat(isLeftBehind()).isTrue();
     }
 
-    /** All founders are on empty directories. The true group has since got a member that they do not know. */
     @Test
     void sparedGroupIsStrayOnceAFormerMemberHasEntries() throws IOException {
-        open(2, 3, 4);
-        hosts.begin(1, 1, 2, 3);
-        hosts.start(4, Hosts.config(1, GroupStart.JOIN, 4));
-        hosts.done(hosts.lead(1, 1).membership().addVoter(Hosts.member(4), Cluster.LONG));
-        hosts.pause();
-        hosts.crash(4);
-        beginAgain(1, 2, 3);
+        growAndBeginAgain();
         List.of(2L, 3L).forEach(hosts::crash);
         proveLoss();
-        assertThat(hosts.node(1, 1).running().recovery().votingRight().isLeftBehind()).isFalse();
+        assertThat(isLeftBehind()).isFalse();
 
         hosts.open(4);
         hosts.startStored(4);
         hosts.pause();
 
-        assertThat(hosts.node(1, 1).running().recovery().votingRight().isLeftBehind()).isTrue();
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    /** The other two founders have not heard of their losses, so they repair host 1. */
+    @Test
+    void repairByTheOtherHistoryKeepsTheProof() throws IOException {
+        growAndBeginAgain();
+        cluster.loses = parcel -> parcel.from() > 3 && parcel.to() != 1;
+        proveLoss();
+        hosts.awaitVote(1, 1);
+        hosts.lead(2, 1);
+
+        hosts.open(4);
+        hosts.startStored(4);
+        hosts.pause();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    /** A host with many groups asks a stranger about none of them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void strangerThatHasNotStartedTheGroupStillShowsThatItIsStray(boolean hasManyGroups)
+            throws IOException {
+        growAndBeginAgain();
+        if (hasManyGroups) {
+            hosts.begin(3, 1, 2, 3);
+        }
+
+        hosts.open(4);
+        hosts.pause();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    /** Otherwise the learner would keep the lost run, and its answers would not count against an older copy of the new disk. */
+    @Test
+    void onlyVoterWithALearnerIsNotProvisional() throws IOException {
+        hosts.wipe(1);
+        hosts.open(OUTSIDER);
+        hosts.begin(1, 1);
+        hosts.startStored(OUTSIDER);
+        hosts.pause();
+        hosts.start(OUTSIDER, Hosts.config(1, GroupStart.JOIN, OUTSIDER));
+        hosts.done(hosts.node(1, 1).membership().addLearner(Hosts.member(OUTSIDER)));
+        hosts.pause();
+        MemoryDisk copy = cluster.disk(1).afterCrash();
+        hosts.write(1, 1, "acknowledged");
+        hosts.pause();
+
+        hosts.crash(1);
+        cluster.disks.put(1L, copy);
+        hosts.open(1);
+        hosts.startStored(1);
+        hosts.pause();
+
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+    }
+
+    /* All founders start on empty directories. The true group has since got member 4, which they do not know. */
+    private void growAndBeginAgain() throws IOException {
+        open(2, 3, 4);
+        hosts.begin(1, 1, 2, 3);
+        hosts.start(4, Hosts.config(1, GroupStart.JOIN, 4));
+        hosts.done(hosts.lead(1, 1).membership().addVoter(Hosts.member(4), Cluster.LONG));
+        cluster.loops.runFor(Duration.ofSeconds(15)); // Host 4 saves its peers' promises every ten seconds.
+        hosts.crash(4);
+        beginAgain(1, 2, 3);
+    }
+
+    private boolean isLeftBehind() {
+        return hosts.node(1, 1).running().recovery().votingRight().isLeftBehind();
     }
 
     private void open(long... ids) throws IOException {

@@ -90,7 +90,7 @@ public final class LossCheck {
     public boolean mayShowStrayLog(long leader, Recovery group) {
         Run named = ledger.namedBy(leader);
         return named == null || !witnesses.mayFollow(leader, named)
-                || spared.isFormerMember(leader, group);
+                || spared.mayBeFormerMember(leader, group);
     }
 
     /** Takes the runs and the logs in the report of {@code peer}. */
@@ -118,11 +118,11 @@ public final class LossCheck {
             case NO_LOSS -> passToGroups(peer, answer);
             case UNDECIDED -> disputeSinceNanos.putIfAbsent(peer, clock.nanos());
             case SECOND_PROCESS -> failIfConflictLasts(peer, answer.known());
-            case LOST_RUN -> recordLostRun(peer, answer.known());
+            case LOST_RUN -> recordLostRun(peer, answer);
             case SUCCESSOR -> {
                 scope.superseded();
                 groups.stream().forEach(group -> group.votingRight().superseded());
-                recordLostRun(peer, answer.known());
+                recordLostRun(peer, answer);
             }
         }
     }
@@ -164,6 +164,7 @@ public final class LossCheck {
 
     private void passToGroups(long peer, RecoveryAnswer answer) {
         forEach(answer.promises(), (group, promise) -> {
+            spared.peerRemembers(peer, group, promise);
             if (ledger.of(peer).reports(group.id())) { // That report may have come before the group's start, or before its mark.
                 spared.peerHas(peer, group, ledger.lastReport(peer, group.id()).durable());
             }
@@ -232,7 +233,8 @@ public final class LossCheck {
      * Every group must record its loss first. Once the directory remembers the lost run, the peer accepts the current run, and no longer
      * reveals the loss.
      */
-    private void recordLostRun(long peer, Run run) {
+    private void recordLostRun(long peer, RecoveryAnswer answer) {
+        Run run = answer.known();
         scope.coverAllGroups();
         boolean isRecorded = true;
         Set<Long> started = new HashSet<>();
@@ -243,7 +245,9 @@ public final class LossCheck {
         StrayLogs strays = ledger.strays();
         // At once: a leader that never met this member may begin the repair.
         boolean areMarked = !witnesses.isLoneStranger(peer) || !strays.mayHaveBegunAgain(run)
-                || strays.markAfterProof(ledger.of(peer)::reports);
+                || strays.markAfterProof(id -> ledger.of(peer).reports(id)
+                        || Generations
+                                .isPastStart(answer.promises().getOrDefault(id, EntryId.ZERO)));
         if (areMarked && isRecorded && !file.isFull() && spared.mark()) {
             record(run, started);
         }

@@ -11,7 +11,7 @@ import java.util.List;
  * Keeps the proof of a host's first loss for the groups that it spares. An only voter continues after a loss that outsiders prove, because
  * nobody could repair it. A group whose voters have all met this directory gets an ordinary repair. But the lost disk may have had other
  * members in such a group, which are away. When one returns that this log does not name, the log becomes {@linkplain StrayLogs stray},
- * however often the member has restarted. Belongs to the node loop, unless a method says otherwise.
+ * however often the member has restarted or been repaired. Belongs to the node loop, unless a method says otherwise.
  */
 record SparedLogs(StrayLogs strays, Witnesses witnesses) {
 
@@ -29,7 +29,7 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
                 .map(StoredGroup::group).toList(), Doubt.SPARED);
     }
 
-    /* A stored group may have grown since its snapshot. It then gets a loss, and its repair clears the mark. */
+    /* A stored group may have grown since its snapshot. It then gets a loss too. */
     private boolean isSpared(StoredGroup log) {
         long id = log.group();
         Recovery group = strays.groups().get(id);
@@ -43,24 +43,42 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
 
     /** Takes the term and the commit index that {@code peer} has in {@code group}. */
     void peerHas(long peer, Recovery group, EntryId log) {
-        if (isFormerMember(peer, group) && Generations.isPastStart(log) && group.isOwn(log)
+        if (trustsOwnList(group)) {
+            maybeMarkStray(peer, group, log);
+        }
+    }
+
+    /** Takes an earlier run's promise in {@code group}. A peer that has only just joined remembers none, so this list may be outdated. */
+    void peerRemembers(long peer, Recovery group, EntryId promise) {
+        maybeMarkStray(peer, group, promise);
+    }
+
+    /** Whether the next report or answer of {@code peer} may make the log of {@code group} stray. Any thread. */
+    boolean mayBeFormerMember(long peer, Recovery group) {
+        return isOutsider(peer, group)
+                && (trustsOwnList(group) || !group.votingRight().hasAnswerOf(peer));
+    }
+
+    /* A member with a loss cannot wait for the current members, because the leader that names them may be the outsider. */
+    private static boolean trustsOwnList(Recovery group) {
+        VotingRight right = group.votingRight();
+        return right.isAlone() || group.status().servedTerm() != 0 || right.hasUnprovenEntries();
+    }
+
+    /* The peer knew the lost disk, and the spared log does not name it. */
+    private boolean isOutsider(long peer, Recovery group) {
+        return strays.bindings().doubt(group.id()) == Doubt.SPARED && witnesses.knewLostRun(peer)
+                && !group.members().contains(peer) && !group.bindings().has(peer);
+    }
+
+    private void maybeMarkStray(long peer, Recovery group, EntryId log) {
+        if (isOutsider(peer, group) && Generations.isPastStart(log) && group.isOwn(log)
                 && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
             strays.mark(List.of(group.id()), Doubt.STRAY);
+            group.votingRight().superseded(); // The other history may have repaired this member.
             group.votingRight()
                     .lost(("peer %x has log entries of the group, and reports that this member used to run on a"
                             + " different data directory").formatted(peer));
         }
-    }
-
-    /** Whether {@code peer} knew the lost disk, and cannot have its entries of {@code group} from the spared log. Any thread. */
-    boolean isFormerMember(long peer, Recovery group) {
-        if (strays.bindings().doubt(group.id()) != Doubt.SPARED || !witnesses.knewLostRun(peer)) {
-            return false;
-        }
-        VotingRight right = group.votingRight();
-        // A member with a loss cannot wait for the current members, because the leader that names them may be this peer.
-        boolean mayTrustList = right.isAlone() || group.status().servedTerm() != 0
-                || right.hasUnprovenEntries();
-        return mayTrustList && !group.members().contains(peer) && !group.bindings().has(peer);
     }
 }

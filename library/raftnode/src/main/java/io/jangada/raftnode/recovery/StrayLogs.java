@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  * would take the wrong entries for its own. Three things show that:
  *
  * <ul>
- * <li>A peer that has never met this directory proves its first loss, by a run of another directory. That peer runs the group, or the
- *     group has a voter that this directory has never met. Otherwise the host may just have been reinstalled, and joined a true group.
+ * <li>A peer that has never met this directory proves its first loss, by a run of another directory. That peer runs the group, or
+ *     remembers the lost disk in it. Or the group has a voter that this directory has never met. Otherwise the host may just have been reinstalled, and joined a true group.
  * <li>A peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this directory has recorded.
  * <li>A peer outside the group's list has entries of a group that the first loss has spared: see {@link SparedLogs}.
  * </ul>
@@ -61,15 +61,15 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
     /**
      * Marks the logs with a loss and with entries, after a stranger's proof. Those that the proof does not concern are spared.
      *
-     * @param isRunByStranger tests a group's number
+     * @param strangerHas tests whether the stranger runs a group, or remembers the lost disk in it
      * @return whether the marks are durable
      */
-    boolean markAfterProof(LongPredicate isRunByStranger) {
+    boolean markAfterProof(LongPredicate strangerHas) {
         List<Long> stray = new ArrayList<>();
         List<Long> spared = new ArrayList<>();
         for (StoredGroup log : suspects()) {
             long id = log.group();
-            boolean isStray = bindings.doubt(id) == Doubt.STRAY || isRunByStranger.test(id)
+            boolean isStray = bindings.doubt(id) == Doubt.STRAY || strangerHas.test(id)
                     || hasUnmetVoter(log);
             (isStray ? stray : spared).add(id);
         }

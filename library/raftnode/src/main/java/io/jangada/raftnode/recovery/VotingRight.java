@@ -207,9 +207,10 @@ public final class VotingRight {
         return OnlyVoter.is(start.member(), conf) && knowsMembers();
     }
 
-    /** Whether this member votes in a group with other voters, or only waits for their answers. An only voter promises them nothing. */
+    /** Whether this member votes in a group with other members, or only waits for their answers. Learners rely on its promises too. */
     boolean mayVoteBesidePeer() {
-        return state != State.LOST_DATA && knowsMembers() && !isAlone();
+        return state != State.LOST_DATA && knowsMembers()
+                && !(isAlone() && membership.get().confState().learners().isEmpty());
     }
 
     /** Whether this member ignores other leaders and candidates, because it is the only voter or was left behind. */

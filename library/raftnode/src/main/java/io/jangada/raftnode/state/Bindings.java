@@ -60,9 +60,6 @@ public final class Bindings {
 
     /** Records that {@code binding} names the log on this disk. */
     public synchronized void claim(Binding binding) {
-        if (!isStray()) {
-            file.mark(group, BindingsFile.Doubt.NONE);
-        }
         set(new EntryId(binding.at().term(), binding.logId()), table.byMember());
     }
 

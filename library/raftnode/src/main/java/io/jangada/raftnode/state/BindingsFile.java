@@ -30,7 +30,7 @@ public final class BindingsFile {
         NONE,
         /** It may, so no repair may bind it. */
         STRAY,
-        /** It was an only voter's when the host found its first loss. No peer of its group has spoken against it. */
+        /** Only hosts outside its group have proved the host's first loss. No peer of its group has spoken against it. */
         SPARED
     }
 
