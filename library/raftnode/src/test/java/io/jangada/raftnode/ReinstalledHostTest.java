@@ -107,6 +107,34 @@ class ReinstalledHostTest {
         assertThat(isLeftBehind()).isTrue();
     }
 
+    /** Member 4 has crashed before it saved any promise of host 1. */
+    @Test
+    void formerMemberThatLeadsShowsThatARepairedLogIsStray() throws IOException {
+        open(2, 3, 4, 5);
+        hosts.begin(1, 1, 2, 3);
+        for (long id = 4; id <= 5; id++) {
+            hosts.start(id, Hosts.config(1, GroupStart.JOIN, id));
+            hosts.done(hosts.lead(1, 1).membership().move(id - 2, Hosts.member(id), Cluster.LONG));
+        }
+        hosts.write(1, 1, "true");
+        List.of(4L, 5L).forEach(hosts::crash);
+        beginAgain(1, 2, 3);
+        cluster.loses = parcel -> Math.max(parcel.from(), parcel.to()) > 3
+                && List.of(2L, 3L).contains(Math.min(parcel.from(), parcel.to()));
+        proveLoss();
+        hosts.awaitVote(1, 1);
+        hosts.lead(2, 1);
+
+        open(4, 5);
+        hosts.startStored(4);
+        hosts.startStored(5);
+        hosts.write(4, 1, "true again");
+        hosts.pause();
+
+        assertThat(isLeftBehind()).isTrue();
+        assertThat(hosts.journal(1, 1).lines()).containsExactly("wrong");
+    }
+
     /** A host with many groups asks a stranger about none of them. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

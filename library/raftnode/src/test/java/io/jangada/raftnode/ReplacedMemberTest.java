@@ -274,9 +274,9 @@ class ReplacedMemberTest {
         cluster.disk(3).putBack(BINDINGS, beforeRollback);
 
         hosts.open(3);
-        hosts.pause();
-        hosts.startStored(3);
         showEarlierRelease(3, false);
+        hosts.startStored(3);
+        hosts.pause();
         assertThat(hosts.node(3, 1).running().recovery().bindings().of(1).logId()).isPositive();
         hosts.lead(3, 1);
         hosts.crash(2);

@@ -68,6 +68,9 @@ public final class MessageFilter {
         if (now.terms().ownPart(header) == null) {
             return new Drop(Reason.OTHER_GENERATION);
         }
+        if (now.has(Fact.SENDER_IS_OUTSIDER)) {
+            return new Drop(Reason.FORMER_MEMBER);
+        }
         return now.has(Fact.MAY_BE_DISOWNED) || mayBeStrayTo(now)
                 ? new Drop(Reason.MAY_BE_STRAY)
                 : new Pass(header);
@@ -86,8 +89,8 @@ public final class MessageFilter {
                 || message instanceof Message.PreVoteResponse;
         boolean isForwarded = message instanceof Message.ReadIndexRequest
                 || message instanceof Message.Propose;
-        if (now.has(Fact.ON_ITS_OWN)
-                && (isFromLeader(message) || message instanceof Message.VoteRequest)) {
+        boolean leadsOrCampaigns = isFromLeader(message) || message instanceof Message.VoteRequest;
+        if (now.has(Fact.ON_ITS_OWN) && leadsOrCampaigns) {
             return Reason.OTHER_HISTORY;
         }
         if (now.has(Fact.SENDER_REFUSED)) {
@@ -95,6 +98,9 @@ public final class MessageFilter {
         }
         if (now.has(Fact.ON_ITS_OWN) && isForwarded && now.members().lacks(message.from())) {
             return Reason.NOT_A_MEMBER;
+        }
+        if (now.has(Fact.SENDER_IS_OUTSIDER) && leadsOrCampaigns) {
+            return Reason.FORMER_MEMBER;
         }
         if (now.has(Fact.MAY_BE_DISOWNED) || (isFromLeader(message) && mayBeStrayTo(now))) {
             return Reason.MAY_BE_STRAY;
@@ -107,7 +113,7 @@ public final class MessageFilter {
 
     /* The state may be the only copy of another history, so the sender's entries must neither extend nor replace it. */
     private static boolean mayBeStrayTo(Situation now) {
-        return now.has(Fact.SENDER_MAY_SHOW_STRAY) && Generations.isPastStart(now.last());
+        return now.has(Fact.SENDER_MAY_PROVE_LOSS) && Generations.isPastStart(now.last());
     }
 
     /* Only responses can fail to count (docs/spec/Binding.tla). */

@@ -36,8 +36,10 @@ public record Situation(Fence.Terms terms, AppliedMembership members, EntryId la
         REFUSES_COMMANDS,
         /** This member does not accept the sender's run. */
         SENDER_REFUSED,
-        /** The sender has not reported yet, names a run that this directory lacks, or knew the lost disk and is not in a spared group. */
-        SENDER_MAY_SHOW_STRAY,
+        /** The sender has not reported yet, or names a run that this directory lacks. */
+        SENDER_MAY_PROVE_LOSS,
+        /** The sender knew this host's lost disk. That loss has spared this log, which does not name the sender. */
+        SENDER_IS_OUTSIDER,
         /** The sender has checked this member for lost data. */
         SENDER_ANSWERED,
         /** The sender's answer has named this member's list of founders. */

@@ -229,9 +229,9 @@ public final class PeerRecovery {
                 witnesses.knewLostRun(leader)));
     }
 
-    /** See {@link LossCheck#mayShowStrayLog}. Any thread. */
-    public boolean mayShowStrayLog(long leader, Recovery group) {
-        return check.mayShowStrayLog(leader, group);
+    /** Any thread. */
+    public LossCheck check() {
+        return check;
     }
 
     /** Whether the next report of a refused peer may show that the log of {@code group} is stray. Any thread. */

@@ -86,11 +86,20 @@ public final class LossCheck {
         }
     }
 
-    /** Whether {@code leader} may be about to show that the log of {@code group} is stray. Any thread. */
-    public boolean mayShowStrayLog(long leader, Recovery group) {
-        Run named = ledger.namedBy(leader);
-        return named == null || !witnesses.mayFollow(leader, named)
-                || spared.mayBeFormerMember(leader, group);
+    /** Whether {@code peer} has not reported yet, or names a run that the directory lacks. Any thread. */
+    public boolean mayProveLoss(long peer) {
+        Run named = ledger.namedBy(peer);
+        return named == null || !witnesses.mayFollow(peer, named);
+    }
+
+    /** See {@link SparedLogs#isOutsider}. Any thread. */
+    public boolean isOutsider(long peer, Recovery group) {
+        return spared.isOutsider(peer, group);
+    }
+
+    /** Called when such a peer leads or campaigns in {@code group}. */
+    public void outsiderHeard(long peer, Recovery group) {
+        spared.peerWasMember(peer, group, ledger.lastReport(peer, group.id()).durable());
     }
 
     /** Takes the runs and the logs in the report of {@code peer}. */
@@ -164,7 +173,7 @@ public final class LossCheck {
 
     private void passToGroups(long peer, RecoveryAnswer answer) {
         forEach(answer.promises(), (group, promise) -> {
-            spared.peerRemembers(peer, group, promise);
+            spared.peerWasMember(peer, group, promise);
             if (ledger.of(peer).reports(group.id())) { // That report may have come before the group's start, or before its mark.
                 spared.peerHas(peer, group, ledger.lastReport(peer, group.id()).durable());
             }

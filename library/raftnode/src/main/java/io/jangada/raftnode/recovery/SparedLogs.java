@@ -41,37 +41,21 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
                         : group.votingRight().isAlone());
     }
 
-    /** Takes the term and the commit index that {@code peer} has in {@code group}. */
+    /** Takes the term and the commit index that {@code peer} has in {@code group}. A follower's list may lack a peer that has just joined. */
     void peerHas(long peer, Recovery group, EntryId log) {
-        if (trustsOwnList(group)) {
-            maybeMarkStray(peer, group, log);
+        if (group.votingRight().isAlone() || group.status().servedTerm() != 0) {
+            peerWasMember(peer, group, log);
         }
     }
 
-    /** Takes an earlier run's promise in {@code group}. A peer that has only just joined remembers none, so this list may be outdated. */
-    void peerRemembers(long peer, Recovery group, EntryId promise) {
-        maybeMarkStray(peer, group, promise);
-    }
-
-    /** Whether the next report or answer of {@code peer} may make the log of {@code group} stray. Any thread. */
-    boolean mayBeFormerMember(long peer, Recovery group) {
-        return isOutsider(peer, group)
-                && (trustsOwnList(group) || !group.votingRight().hasAnswerOf(peer));
-    }
-
-    /* A member with a loss cannot wait for the current members, because the leader that names them may be the outsider. */
-    private static boolean trustsOwnList(Recovery group) {
-        VotingRight right = group.votingRight();
-        return right.isAlone() || group.status().servedTerm() != 0 || right.hasUnprovenEntries();
-    }
-
-    /* The peer knew the lost disk, and the spared log does not name it. */
-    private boolean isOutsider(long peer, Recovery group) {
+    /** Whether {@code peer} knew the lost disk, and the spared log of {@code group} does not name it. Any thread. */
+    boolean isOutsider(long peer, Recovery group) {
         return strays.bindings().doubt(group.id()) == Doubt.SPARED && witnesses.knewLostRun(peer)
                 && !group.members().contains(peer) && !group.bindings().has(peer);
     }
 
-    private void maybeMarkStray(long peer, Recovery group, EntryId log) {
+    /** Takes a position in {@code group} from a peer that has not just joined: it remembers an earlier run's promise, or it leads or campaigns. */
+    void peerWasMember(long peer, Recovery group, EntryId log) {
         if (isOutsider(peer, group) && Generations.isPastStart(log) && group.isOwn(log)
                 && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
             strays.mark(List.of(group.id()), Doubt.STRAY);

@@ -53,11 +53,14 @@ class MessageFilterTest {
             read            | ON_ITS_OWN outsider              | drop not-a-member
             proposal        | ON_ITS_OWN                       | pass
             proposal        | outsider                         | pass
+            append          | SENDER_IS_OUTSIDER               | drop former-member
+            campaign        | SENDER_IS_OUTSIDER               | drop former-member
+            acknowledgement | SENDER_IS_OUTSIDER               | pass
             append          | MAY_BE_DISOWNED                  | drop may-be-stray
-            append          | SENDER_MAY_SHOW_STRAY            | drop may-be-stray
-            heartbeat       | SENDER_MAY_SHOW_STRAY            | drop may-be-stray
-            first-entries   | SENDER_MAY_SHOW_STRAY empty LIST_CONFIRMED | pass
-            acknowledgement | SENDER_MAY_SHOW_STRAY            | pass
+            append          | SENDER_MAY_PROVE_LOSS            | drop may-be-stray
+            heartbeat       | SENDER_MAY_PROVE_LOSS            | drop may-be-stray
+            first-entries   | SENDER_MAY_PROVE_LOSS empty LIST_CONFIRMED | pass
+            acknowledgement | SENDER_MAY_PROVE_LOSS            | pass
             campaign        | SENDER_FOUNDED_APART             | drop other-member-list
             pre-vote        | SENDER_FOUNDED_APART             | drop other-member-list
             append          | SENDER_FOUNDED_APART             | pass
@@ -104,9 +107,10 @@ class MessageFilterTest {
             ON_ITS_OWN       | true  | drop other-history
             later-generation | true  | drop other-generation
             LOST_DATA empty  | true  | pass
+            SENDER_IS_OUTSIDER | true | drop former-member
             MAY_BE_DISOWNED  | true  | drop may-be-stray
-            SENDER_MAY_SHOW_STRAY       | true | drop may-be-stray
-            SENDER_MAY_SHOW_STRAY empty | true | pass
+            SENDER_MAY_PROVE_LOSS       | true | drop may-be-stray
+            SENDER_MAY_PROVE_LOSS empty | true | pass
             """)
     void snapshotNeedsATrustedSender(String situation, boolean isWellAddressed, String expected) {
         assertThat(describe(
