@@ -8,17 +8,14 @@ tell them apart. Some members then return to their true directories, and offer t
 The guards. Without any one of them TLC finds a stray log that a true member could repair, or a true log with a mark:
   stranger  A directory marks its log if a peer that it has never met proves its first loss.
   narrow    It does so only if that stranger runs the group. A reinstalled host has a true log, and meets former peers from other groups.
-  promise   A peer that remembers the lost disk's promises in the group counts as running it. Its state machine may still be opening.
   unmet     It also does so if the group has a voter that it has never met. That voter may have the true log.
-  spare     Otherwise it keeps the proof, and marks the log when a peer outside the group's list turns out to have entries.
-  keep      A repair does not end that proof, because the other history may have a quorum of its own.
+  founder   It also does so if it has founded the group. All founders may be on wrong directories, and have met each other there.
   wait      It records no new peer that names a run which it lacks. It would seem to have met that peer.
   disown    It marks its log if a peer follows a run that the peer never had.
 
 What the model leaves out:
-  - Elections, and repairs by the true group. An unmarked stray log counts as continued once it has a loss, and has accepted a true member.
-  - Restarts: a member may restart at any time, so it judges a peer only when they first meet.
-    The loss and the mark are one step, although they go to two files.
+  - Elections and repairs. An unmarked stray log counts as continued once it has a loss, and has accepted a true member.
+  - Restarts: all that a member knows here is on its disk. The loss and the mark are one step, although they go to two files.
   - A run is only the name of its directory. A link may work in one direction: a report and its answer are separate steps.
   - Every host on a true directory knows the lost runs, unless Reinstalled is set.
 *)
@@ -29,11 +26,12 @@ CONSTANTS
     Successors,   \* further members of the true group
     Outsiders,    \* hosts that know the members from other groups
     Late,         \* the members that start on a wrong directory
+    Joiners,      \* those of them that a leader has added there; the others are founders
     Copies,       \* whether the wrong directories are older copies; otherwise they are empty
     Reinstalled,  \* whether they have instead joined the true group, whose members never knew the old disks
     Guards
 
-ASSUME Guards \subseteq {"stranger", "narrow", "promise", "unmet", "spare", "keep", "wait", "disown"}
+ASSUME Guards \subseteq {"stranger", "narrow", "unmet", "founder", "wait", "disown"}
 
 VARIABLES
     place,   \* where each host runs: "true" or "wrong"
@@ -53,12 +51,11 @@ HasEntries(m) == isStray[m] \/ Copies \/ Reinstalled
 
 \* A true directory has recorded the true runs, and keeps them: see Witness.tla.
 NamesMissingRun(p, m) == place[p] = "true" /\ ~wrong[m].hasLoss /\ (Reinstalled => p \in Outsiders)
-HasGroup(p) == p \in running \/ ("promise" \in Guards /\ p \in Successors)
 Doubts(m, p) == wrong[m].known[p] \notin {"none", Shared, place[p]}
 
 Init ==
     /\ place = [h \in Hosts |-> IF h \in Late THEN "wrong" ELSE "true"]
-    /\ wrong = [m \in Late |-> [hasLoss |-> FALSE, isMarked |-> FALSE, isSpared |-> FALSE,
+    /\ wrong = [m \in Late |-> [hasLoss |-> FALSE, isMarked |-> FALSE,
             known |-> [p \in Hosts |-> IF Copies THEN Shared ELSE IF Reinstalled /\ p \in Members THEN "true" ELSE "none"]]]
     /\ running = Members
     /\ isStray = [m \in Late |-> FALSE]
@@ -69,18 +66,11 @@ Return(m) == place' = [place EXCEPT ![m] = "true"] /\ UNCHANGED <<wrong, running
 \* Class: none
 Open(p) == running' = running \cup {p} /\ UNCHANGED <<place, wrong, isStray>>
 
-\* The other members of the wrong history have not heard of a loss, and repair m.
-\* Class: Bindings
-RepairAstray(m) ==
-    /\ wrong[m].hasLoss /\ 2 * Cardinality({p \in Astray : ~wrong[p].hasLoss}) > Cardinality(Members)
-    /\ wrong' = [wrong EXCEPT ![m].isSpared = @ /\ "keep" \in Guards]
-    /\ UNCHANGED <<place, running, isStray>>
-
 \* Class: PromiseLedger
 Accept(m, p) ==
     /\ ~Doubts(m, p)
     /\ "wait" \in Guards /\ wrong[m].known[p] = "none" => ~NamesMissingRun(p, m)
-    /\ wrong' = [wrong EXCEPT ![m].known[p] = place[p], ![m].isMarked = @ \/ (wrong[m].isSpared /\ p \notin Members /\ HasGroup(p))]
+    /\ wrong' = [wrong EXCEPT ![m].known[p] = place[p]]
     /\ UNCHANGED <<place, running, isStray>>
 
 \* The peer p has returned. It follows its wrong run, because m admits a loss.
@@ -101,18 +91,18 @@ Write(S) ==
 RecordLoss(m, p) ==
     LET isSuspect == "stranger" \in Guards /\ ~Copies /\ HasEntries(m) /\ Recorded(m) # {} /\ p \notin Recorded(m)
         isImplicated == \/ "narrow" \notin Guards
-                        \/ HasGroup(p)
+                        \/ p \in running
+                        \/ "founder" \in Guards /\ m \notin Joiners
                         \/ "unmet" \in Guards /\ ~(Members \ {m} \subseteq Recorded(m)) IN
     /\ NamesMissingRun(p, m) /\ ~Doubts(m, p)
-    /\ wrong' = [wrong EXCEPT ![m].hasLoss = TRUE, ![m].isMarked = isSuspect /\ isImplicated,
-                              ![m].isSpared = isSuspect /\ ~isImplicated /\ "spare" \in Guards]
+    /\ wrong' = [wrong EXCEPT ![m].hasLoss = TRUE, ![m].isMarked = isSuspect /\ isImplicated]
     /\ UNCHANGED <<place, running, isStray>>
 
 Next ==
     \/ \E S \in SUBSET Astray : Write(S)
     \/ \E p \in Successors : Open(p)
     \/ \E m \in Astray :
-        \/ Return(m) \/ RepairAstray(m)
+        \/ Return(m)
         \/ \E p \in Hosts \ {m} : Accept(m, p) \/ AcceptDisowning(m, p) \/ RecordLoss(m, p)
 
 Spec == Init /\ [][Next]_vars

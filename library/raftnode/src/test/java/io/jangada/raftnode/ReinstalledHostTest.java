@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +27,7 @@ class ReinstalledHostTest {
         hosts.crash(OUTSIDER);
     }
 
-    /** The snapshot of host 1 names the voter that it has replaced, even if that one has been dead all along. */
+    /** The first snapshot of host 1 names the voter that it has replaced, even if that one is dead. A later one does not show the join. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void groupThatTheHostHasJoinedGetsARepair(boolean replacesDeadVoter) throws IOException {
@@ -45,6 +44,9 @@ class ReinstalledHostTest {
         hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
         hosts.done(hosts.node(2, 1).membership().move(4, Hosts.member(1), Cluster.LONG));
         hosts.pause();
+        if (!replacesDeadVoter) {
+            snapshotAndRestart();
+        }
 
         try (LogLines log = new LogLines()) {
             proveLoss();
@@ -57,96 +59,61 @@ class ReinstalledHostTest {
         hosts.awaitLines(1, 1, "true", "with its acknowledgement");
     }
 
-    /** Member 3 has the true log. It would prove nothing later, because the loss is on record by then. */
+    @Test
+    void strangerMayJoinTheGroup() throws IOException {
+        hosts.crash(1);
+        open(2, 3);
+        hosts.begin(1, 2, 3);
+        hosts.lead(2, 1);
+        cluster.disks.remove(1L);
+        open(1);
+        hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
+        hosts.done(hosts.node(2, 1).membership().addVoter(Hosts.member(1), Cluster.LONG));
+        cluster.loses = parcel -> parcel.from() + parcel.to() == 1 + OUTSIDER;
+        open(OUTSIDER);
+        hosts.start(OUTSIDER, Hosts.config(1, GroupStart.JOIN, OUTSIDER));
+        hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(OUTSIDER)));
+        hosts.pause();
+
+        cluster.loses = parcel -> false;
+
+        hosts.awaitVote(1, 1);
+        assertThat(hosts.node(2, 1).running().recovery().bindings().of(1).logId()).isPositive();
+    }
+
+    /** Member 4 has the true log. It would prove nothing later, because the loss is on record by then. */
+    @Test
+    void groupWithAVoterThatTheHostHasNeverMetIsStray() throws IOException {
+        hosts.crash(1);
+        cluster.disks.remove(1L);
+        open(1, 2, 3);
+        GroupConfig founders = Hosts.config(1, GroupStart.NEW, 2, 3, 4);
+        hosts.start(2, founders);
+        hosts.start(3, founders);
+        hosts.write(2, 1, "wrong");
+        hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
+        hosts.done(hosts.lead(2, 1).membership().addVoter(Hosts.member(1), Cluster.LONG));
+        hosts.pause();
+
+        proveLoss();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    /** Host 1 has met all voters. If they repaired it, it would later testify against their true volumes. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void groupWithAFounderThatTheHostHasNeverMetIsStray(boolean isFounderRemoved)
-            throws IOException {
+    void groupThatAllFoundersHaveBegunAgainIsStray(boolean restarts) throws IOException {
         open(2, 3);
         hosts.begin(1, 1, 2, 3);
         hosts.write(1, 1, "true");
-        hosts.pause();
-        hosts.crash(3);
-        beginAgain(1, 2);
-        if (isFounderRemoved) {
-            hosts.done(hosts.lead(1, 1).membership().remove(3));
-        }
-
-        proveLoss();
-
-        assertThat(isLeftBehind()).isTrue();
-    }
-
-    @Test
-    void sparedGroupIsStrayOnceAFormerMemberHasEntries() throws IOException {
-        growAndBeginAgain();
-        List.of(2L, 3L).forEach(hosts::crash);
-        proveLoss();
-        assertThat(isLeftBehind()).isFalse();
-
-        hosts.open(4);
-        hosts.startStored(4);
-        hosts.pause();
-
-        assertThat(isLeftBehind()).isTrue();
-    }
-
-    /** The other two founders have not heard of their losses, so they repair host 1. */
-    @Test
-    void repairByTheOtherHistoryKeepsTheProof() throws IOException {
-        growAndBeginAgain();
-        cluster.loses = parcel -> parcel.from() > 3 && parcel.to() != 1;
-        proveLoss();
-        hosts.awaitVote(1, 1);
-        hosts.lead(2, 1);
-
-        hosts.open(4);
-        hosts.startStored(4);
-        hosts.pause();
-
-        assertThat(isLeftBehind()).isTrue();
-    }
-
-    /** Member 4 has crashed before it saved any promise of host 1. */
-    @Test
-    void formerMemberThatLeadsShowsThatARepairedLogIsStray() throws IOException {
-        open(2, 3, 4, 5);
-        hosts.begin(1, 1, 2, 3);
-        for (long id = 4; id <= 5; id++) {
-            hosts.start(id, Hosts.config(1, GroupStart.JOIN, id));
-            hosts.done(hosts.lead(1, 1).membership().move(id - 2, Hosts.member(id), Cluster.LONG));
-        }
-        hosts.write(1, 1, "true");
-        List.of(4L, 5L).forEach(hosts::crash);
         beginAgain(1, 2, 3);
-        cluster.loses = parcel -> Math.max(parcel.from(), parcel.to()) > 3
-                && List.of(2L, 3L).contains(Math.min(parcel.from(), parcel.to()));
-        proveLoss();
-        hosts.awaitVote(1, 1);
-        hosts.lead(2, 1);
-
-        open(4, 5);
-        hosts.startStored(4);
-        hosts.startStored(5);
-        hosts.write(4, 1, "true again");
-        hosts.pause();
-
-        assertThat(isLeftBehind()).isTrue();
-        assertThat(hosts.journal(1, 1).lines()).containsExactly("wrong");
-    }
-
-    /** A host with many groups asks a stranger about none of them. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void strangerThatHasNotStartedTheGroupStillShowsThatItIsStray(boolean hasManyGroups)
-            throws IOException {
-        growAndBeginAgain();
-        if (hasManyGroups) {
-            hosts.begin(3, 1, 2, 3);
+        if (restarts) {
+            snapshotAndRestart();
         }
+        cluster.loses = parcel -> parcel.from() == OUTSIDER && parcel.to() != 1;
 
-        hosts.open(4);
-        hosts.pause();
+        proveLoss();
 
         assertThat(isLeftBehind()).isTrue();
     }
@@ -175,15 +142,13 @@ class ReinstalledHostTest {
         assertThat(hosts.node(1, 1).status().votes()).isFalse();
     }
 
-    /* All founders start on empty directories. The true group has since got member 4, which they do not know. */
-    private void growAndBeginAgain() throws IOException {
-        open(2, 3, 4);
-        hosts.begin(1, 1, 2, 3);
-        hosts.start(4, Hosts.config(1, GroupStart.JOIN, 4));
-        hosts.done(hosts.lead(1, 1).membership().addVoter(Hosts.member(4), Cluster.LONG));
-        cluster.loops.runFor(Duration.ofSeconds(15)); // Host 4 saves its peers' promises every ten seconds.
-        hosts.crash(4);
-        beginAgain(1, 2, 3);
+    private void snapshotAndRestart() throws IOException {
+        cluster.result(hosts.node(1, 1).takeSnapshot());
+        hosts.pause();
+        hosts.crash(1);
+        hosts.open(1);
+        hosts.startStored(1);
+        hosts.pause();
     }
 
     private boolean isLeftBehind() {

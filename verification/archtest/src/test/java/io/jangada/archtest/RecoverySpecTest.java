@@ -302,10 +302,8 @@ class RecoverySpecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
-            narrow;  Late = {a}, Reinstalled = TRUE;                     NoTrueLogIsMarked
-            promise; Members = {a,b}, Successors = {d}, Outsiders = {};  NoStrayLogIsContinued
-            spare;   Members = {a,b}, Successors = {d};                  NoStrayLogIsContinued
-            keep;    Late = {a,b,c}, Successors = {d};                   NoStrayLogIsContinued
+            narrow;  Late = {a}, Reinstalled = TRUE;                  NoTrueLogIsMarked
+            founder; Late = {a,b,c}, Joiners = {}, Successors = {d};  NoStrayLogIsContinued
             """)
     void strangerMarksNeitherTooManyLogsNorTooFew(String guard, String constants, String broken)
             throws Exception {

@@ -68,9 +68,6 @@ public final class MessageFilter {
         if (now.terms().ownPart(header) == null) {
             return new Drop(Reason.OTHER_GENERATION);
         }
-        if (now.has(Fact.SENDER_IS_OUTSIDER)) {
-            return new Drop(Reason.FORMER_MEMBER);
-        }
         return now.has(Fact.MAY_BE_DISOWNED) || mayBeStrayTo(now)
                 ? new Drop(Reason.MAY_BE_STRAY)
                 : new Pass(header);
@@ -98,9 +95,6 @@ public final class MessageFilter {
         }
         if (now.has(Fact.ON_ITS_OWN) && isForwarded && now.members().lacks(message.from())) {
             return Reason.NOT_A_MEMBER;
-        }
-        if (now.has(Fact.SENDER_IS_OUTSIDER) && leadsOrCampaigns) {
-            return Reason.FORMER_MEMBER;
         }
         if (now.has(Fact.MAY_BE_DISOWNED) || (isFromLeader(message) && mayBeStrayTo(now))) {
             return Reason.MAY_BE_STRAY;

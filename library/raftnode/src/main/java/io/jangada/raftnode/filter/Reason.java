@@ -17,8 +17,6 @@ public enum Reason {
     REFUSED_RUN,
     /** A sole founder on an empty directory may lead in its old term again. Its former followers still forward their requests to it. */
     NOT_A_MEMBER,
-    /** The sender knew this host's lost disk, and leads or campaigns although this log does not name it. So this log is stray. */
-    FORMER_MEMBER,
     /** This member's log may stem from another history, and a peer's next report or answer tells. */
     MAY_BE_STRAY,
     /** The sender has founded the group with other members. The majorities of two lists need not overlap. */

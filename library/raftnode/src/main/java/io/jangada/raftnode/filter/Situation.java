@@ -38,8 +38,6 @@ public record Situation(Fence.Terms terms, AppliedMembership members, EntryId la
         SENDER_REFUSED,
         /** The sender has not reported yet, or names a run that this directory lacks. */
         SENDER_MAY_PROVE_LOSS,
-        /** The sender knew this host's lost disk. That loss has spared this log, which does not name the sender. */
-        SENDER_IS_OUTSIDER,
         /** The sender has checked this member for lost data. */
         SENDER_ANSWERED,
         /** The sender's answer has named this member's list of founders. */

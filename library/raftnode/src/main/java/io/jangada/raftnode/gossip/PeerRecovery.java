@@ -229,9 +229,9 @@ public final class PeerRecovery {
                 witnesses.knewLostRun(leader)));
     }
 
-    /** Any thread. */
-    public LossCheck check() {
-        return check;
+    /** See {@link LossCheck#mayProveLoss}. Any thread. */
+    public boolean mayProveLoss(long peer) {
+        return check.mayProveLoss(peer);
     }
 
     /** Whether the next report of a refused peer may show that the log of {@code group} is stray. Any thread. */

@@ -13,7 +13,6 @@ import io.jangada.raftnode.filter.Situation.Fact;
 import io.jangada.raftnode.filter.Verdict;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.recovery.FirstEntries;
-import io.jangada.raftnode.recovery.LossCheck;
 import io.jangada.raftnode.recovery.Recovery;
 import io.jangada.raftnode.recovery.VotingRight;
 import io.jangada.raftnode.state.GroupEvent;
@@ -86,7 +85,6 @@ public record MessageGate(RunningNode<?> node) {
         Recovery recovery = node.recovery;
         VotingRight right = recovery.votingRight();
         FirstEntries list = recovery.firstEntries();
-        LossCheck check = node.host.recovery.check();
         Set<Fact> facts = EnumSet.noneOf(Fact.class);
         maybeAdd(facts, Fact.STOPPED, node.group.isStopped());
         maybeAdd(facts, Fact.ON_ITS_OWN, right.isOnItsOwn());
@@ -96,8 +94,7 @@ public record MessageGate(RunningNode<?> node) {
         maybeAdd(facts, Fact.BACKLOGGED, node.host.writer.waitingBytes() > WAITING_BYTES_MAX);
         maybeAdd(facts, Fact.REFUSES_COMMANDS, node.group.leads() && status.refusal().isPresent());
         maybeAdd(facts, Fact.SENDER_REFUSED, node.host.ledger.isRefused(sender));
-        maybeAdd(facts, Fact.SENDER_MAY_PROVE_LOSS, check.mayProveLoss(sender));
-        maybeAdd(facts, Fact.SENDER_IS_OUTSIDER, check.isOutsider(sender, recovery));
+        maybeAdd(facts, Fact.SENDER_MAY_PROVE_LOSS, node.host.recovery.mayProveLoss(sender));
         maybeAdd(facts, Fact.SENDER_ANSWERED, right.hasAnswerOf(sender));
         maybeAdd(facts, Fact.SENDER_CONFIRMS_LIST, list.isConfirmedBy(sender));
         maybeAdd(facts, Fact.SENDER_DENIES_LIST, list.isDeniedBy(sender));
@@ -142,12 +139,6 @@ public record MessageGate(RunningNode<?> node) {
                     notice -> node.host.peers.send(sender, notice));
         } else if (reason == Reason.OTHER_HISTORY && MessageFilter.isFromLeader(sent)) {
             node.host.recovery.rivalHeard(node.recovery, sender);
-        } else if (reason == Reason.FORMER_MEMBER) {
-            node.host.nodeLoop.execute(() -> {
-                if (!node.group.isStopped()) {
-                    node.host.recovery.check().outsiderHeard(sender, node.recovery);
-                }
-            });
         } else if (reason == Reason.UNCHECKED_MEMBER_LIST) {
             node.recovery.firstEntries().maybeAskAgain(sender);
         } else if (reason == Reason.DISK_FULL && sent instanceof Message.Propose proposed) {

@@ -92,16 +92,6 @@ public final class LossCheck {
         return named == null || !witnesses.mayFollow(peer, named);
     }
 
-    /** See {@link SparedLogs#isOutsider}. Any thread. */
-    public boolean isOutsider(long peer, Recovery group) {
-        return spared.isOutsider(peer, group);
-    }
-
-    /** Called when such a peer leads or campaigns in {@code group}. */
-    public void outsiderHeard(long peer, Recovery group) {
-        spared.peerWasMember(peer, group, ledger.lastReport(peer, group.id()).durable());
-    }
-
     /** Takes the runs and the logs in the report of {@code peer}. */
     public void receiveReport(long peer, Report report) {
         witnesses.receiveReport(peer, report);
@@ -127,11 +117,11 @@ public final class LossCheck {
             case NO_LOSS -> passToGroups(peer, answer);
             case UNDECIDED -> disputeSinceNanos.putIfAbsent(peer, clock.nanos());
             case SECOND_PROCESS -> failIfConflictLasts(peer, answer.known());
-            case LOST_RUN -> recordLostRun(peer, answer);
+            case LOST_RUN -> recordLostRun(peer, answer.known());
             case SUCCESSOR -> {
                 scope.superseded();
                 groups.stream().forEach(group -> group.votingRight().superseded());
-                recordLostRun(peer, answer);
+                recordLostRun(peer, answer.known());
             }
         }
     }
@@ -173,7 +163,6 @@ public final class LossCheck {
 
     private void passToGroups(long peer, RecoveryAnswer answer) {
         forEach(answer.promises(), (group, promise) -> {
-            spared.peerWasMember(peer, group, promise);
             if (ledger.of(peer).reports(group.id())) { // That report may have come before the group's start, or before its mark.
                 spared.peerHas(peer, group, ledger.lastReport(peer, group.id()).durable());
             }
@@ -242,8 +231,7 @@ public final class LossCheck {
      * Every group must record its loss first. Once the directory remembers the lost run, the peer accepts the current run, and no longer
      * reveals the loss.
      */
-    private void recordLostRun(long peer, RecoveryAnswer answer) {
-        Run run = answer.known();
+    private void recordLostRun(long peer, Run run) {
         scope.coverAllGroups();
         boolean isRecorded = true;
         Set<Long> started = new HashSet<>();
@@ -254,12 +242,17 @@ public final class LossCheck {
         StrayLogs strays = ledger.strays();
         // At once: a leader that never met this member may begin the repair.
         boolean areMarked = !witnesses.isLoneStranger(peer) || !strays.mayHaveBegunAgain(run)
-                || strays.markAfterProof(id -> ledger.of(peer).reports(id)
-                        || Generations
-                                .isPastStart(answer.promises().getOrDefault(id, EntryId.ZERO)));
+                || strays.markAfterProof(id -> hasOwnEntries(peer, id));
         if (areMarked && isRecorded && !file.isFull() && spared.mark()) {
             record(run, started);
         }
+    }
+
+    /* A peer that is only joining the group has no entries, or has them from this member's own leader. */
+    private boolean hasOwnEntries(long peer, long id) {
+        Recovery group = groups.get(id);
+        return Generations.isPastStart(ledger.lastReport(peer, id).durable())
+                && (group == null || !group.status().confState().learners().contains(peer));
     }
 
     /* Returns false if the group cannot tell yet whether it has lost data. */

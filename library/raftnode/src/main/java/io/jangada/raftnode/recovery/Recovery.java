@@ -3,6 +3,8 @@ package io.jangada.raftnode.recovery;
 
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.AlreadyBegunException;
@@ -86,6 +88,10 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
 
     /** Called once {@code change}, of the entry {@code id}, is in force. The bindings already have it. */
     public void changed(EntryId id, ConfChange change) {
+        if (change.changes()
+                .contains(new ConfChangeSingle(ConfChangeType.ADD_NODE, group.memberId()))) {
+            bindings.promoted(id);
+        }
         rejoin.changed(id, change);
         votingRight.advance();
         if (!bindings.isSaved()) { // Now, since a snapshot cannot wait for free space.

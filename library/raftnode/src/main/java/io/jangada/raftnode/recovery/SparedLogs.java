@@ -9,14 +9,13 @@ import java.util.List;
 
 /**
  * Keeps the proof of a host's first loss for the groups that it spares. An only voter continues after a loss that outsiders prove, because
- * nobody could repair it. A group whose voters have all met this directory gets an ordinary repair. But the lost disk may have had other
- * members in such a group, which are away. When one returns that this log does not name, the log becomes {@linkplain StrayLogs stray},
- * however often the member has restarted or been repaired. Belongs to the node loop, unless a method says otherwise.
+ * nobody could repair it. But the lost disk may have had other members in that group, which are away. When one returns that this log
+ * does not name, the log becomes {@linkplain StrayLogs stray}, however often the member has restarted. Belongs to the node loop.
  */
 record SparedLogs(StrayLogs strays, Witnesses witnesses) {
 
     /**
-     * Marks the only voter's logs for the loss that is being recorded. A later loss marks none: its witness may be a former member that knows
+     * Marks the logs that the loss which is being recorded spares. A later loss marks none: its witness may be a former member that knows
      * an earlier disk.
      *
      * @return whether the marks are durable
@@ -29,7 +28,7 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
                 .map(StoredGroup::group).toList(), Doubt.SPARED);
     }
 
-    /* A stored group may have grown since its snapshot. It then gets a loss too. */
+    /* A stored group may have grown since its snapshot. It then gets a loss, and its repair clears the mark. */
     private boolean isSpared(StoredGroup log) {
         long id = log.group();
         Recovery group = strays.groups().get(id);
@@ -41,25 +40,18 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
                         : group.votingRight().isAlone());
     }
 
-    /** Takes the term and the commit index that {@code peer} has in {@code group}. A follower's list may lack a peer that has just joined. */
+    /** Takes the term and the commit index that {@code peer} has in {@code group}. */
     void peerHas(long peer, Recovery group, EntryId log) {
-        if (group.votingRight().isAlone() || group.status().servedTerm() != 0) {
-            peerWasMember(peer, group, log);
+        long id = group.id();
+        if (strays.bindings().doubt(id) != Doubt.SPARED || !witnesses.knewLostRun(peer)) {
+            return;
         }
-    }
-
-    /** Whether {@code peer} knew the lost disk, and the spared log of {@code group} does not name it. Any thread. */
-    boolean isOutsider(long peer, Recovery group) {
-        return strays.bindings().doubt(group.id()) == Doubt.SPARED && witnesses.knewLostRun(peer)
-                && !group.members().contains(peer) && !group.bindings().has(peer);
-    }
-
-    /** Takes a position in {@code group} from a peer that has not just joined: it remembers an earlier run's promise, or it leads or campaigns. */
-    void peerWasMember(long peer, Recovery group, EntryId log) {
-        if (isOutsider(peer, group) && Generations.isPastStart(log) && group.isOwn(log)
+        boolean hasCurrentMembers = group.votingRight().isAlone()
+                || group.status().servedTerm() != 0;
+        boolean mayHaveJoined = group.members().contains(peer) || group.bindings().has(peer);
+        if (hasCurrentMembers && !mayHaveJoined && Generations.isPastStart(log) && group.isOwn(log)
                 && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
-            strays.mark(List.of(group.id()), Doubt.STRAY);
-            group.votingRight().superseded(); // The other history may have repaired this member.
+            strays.mark(List.of(id), Doubt.STRAY);
             group.votingRight()
                     .lost(("peer %x has log entries of the group, and reports that this member used to run on a"
                             + " different data directory").formatted(peer));

@@ -13,7 +13,6 @@ import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
@@ -27,10 +26,11 @@ import java.util.stream.Stream;
  * would take the wrong entries for its own. Three things show that:
  *
  * <ul>
- * <li>A peer that has never met this directory proves its first loss, by a run of another directory. That peer runs the group, or
- *     remembers the lost disk in it. Or the group has a voter that this directory has never met. Otherwise the host may just have been reinstalled, and joined a true group.
+ * <li>A peer that has never met this directory proves its first loss, by a run of another directory. That also happens to a reinstalled
+ *     host, so it says nothing about a group that this directory has joined, unless that peer runs the group, or the group has a voter
+ *     that this directory has never met.
  * <li>A peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this directory has recorded.
- * <li>A peer outside the group's list has entries of a group that the first loss has spared: see {@link SparedLogs}.
+ * <li>A peer has entries of a group that this member has continued alone: see {@link SparedLogs}.
  * </ul>
  *
  * <p>Thread-safe: immutable.
@@ -59,30 +59,29 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
     }
 
     /**
-     * Marks the logs with a loss and with entries, after a stranger's proof. Those that the proof does not concern are spared.
+     * Marks the logs with a loss and with entries that a stranger's proof concerns.
      *
-     * @param strangerHas tests whether the stranger runs a group, or remembers the lost disk in it
+     * @param isRunByStranger tests whether the stranger runs a group, and is not just joining it
      * @return whether the marks are durable
      */
-    boolean markAfterProof(LongPredicate strangerHas) {
-        List<Long> stray = new ArrayList<>();
-        List<Long> spared = new ArrayList<>();
-        for (StoredGroup log : suspects()) {
-            long id = log.group();
-            boolean isStray = bindings.doubt(id) == Doubt.STRAY || strangerHas.test(id)
-                    || hasUnmetVoter(log);
-            (isStray ? stray : spared).add(id);
-        }
-        boolean areStraysMarked = mark(stray, Doubt.STRAY);
-        return mark(spared, Doubt.SPARED) && areStraysMarked;
+    boolean markAfterProof(LongPredicate isRunByStranger) {
+        return mark(suspects().stream().filter(log -> !hasJoined(log)
+                || isRunByStranger.test(log.group()) || hasUnmetVoter(log))
+                .map(StoredGroup::group).toList(), Doubt.STRAY);
     }
 
-    /* A snapshot may name a dead voter that this member has replaced. But a founder counts after its removal: it may have the true log. */
+    /* If all founders start on empty directories, each meets all voters. Their own leader would then repair them, and erase the proof. */
+    private boolean hasJoined(StoredGroup log) {
+        return bindings.hasJoined(log.group()) || log.mark().confState().learners()
+                .contains(file.saved().identity.memberId());
+    }
+
+    /* The log's snapshot may name a dead voter that this member has replaced. */
     private boolean hasUnmetVoter(StoredGroup log) {
         Recovery group = groups.get(log.group());
-        Stream<Long> voters = group != null && Generations.isPastStart(log.mark().id())
-                ? group.status().electorate().voters().stream()
-                : voters(log);
+        Stream<Long> voters = group == null
+                ? voters(log)
+                : group.status().electorate().voters().stream();
         MemberRecord record = file.saved();
         return voters.anyMatch(
                 voter -> voter != record.identity.memberId() && !record.peers.containsKey(voter));

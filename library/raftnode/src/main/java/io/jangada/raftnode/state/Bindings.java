@@ -60,7 +60,17 @@ public final class Bindings {
 
     /** Records that {@code binding} names the log on this disk. */
     public synchronized void claim(Binding binding) {
+        if (!isStray()) {
+            file.mark(group, BindingsFile.Doubt.NONE);
+        }
         set(new EntryId(binding.at().term(), binding.logId()), table.byMember());
+    }
+
+    /** Records that the entry {@code id} has promoted this member. Its log keeps its ID. */
+    public synchronized void promoted(EntryId id) {
+        if (table.own().equals(EntryId.ZERO)) {
+            set(new EntryId(id.term(), 0), table.byMember());
+        }
     }
 
     /** Takes a committed entry from the log. */

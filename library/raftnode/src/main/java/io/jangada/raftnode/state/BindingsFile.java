@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair has no file. Thread-safe:
+ * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair, and was never promoted, has no file. Thread-safe:
  * a concurrent map, and a lock while it writes.
  */
 public final class BindingsFile {
@@ -30,14 +30,14 @@ public final class BindingsFile {
         NONE,
         /** It may, so no repair may bind it. */
         STRAY,
-        /** Only hosts outside its group have proved the host's first loss. No peer of its group has spoken against it. */
+        /** It was an only voter's when the host found its first loss. No peer of its group has spoken against it. */
         SPARED
     }
 
     /**
      * The bindings of one group.
      *
-     * @param own the entry that has bound this member to the log on this disk
+     * @param own the term and the ID with which a leader has bound or promoted the log on this disk; zero if none has
      */
     record Table(EntryId own, Map<Long, Binding> byMember, Doubt doubt) {
 
@@ -82,6 +82,11 @@ public final class BindingsFile {
     /** Returns the new table. */
     Table put(long group, EntryId own, Map<Long, Binding> byMember) {
         return update(group, before -> new Table(own, byMember, before.doubt()));
+    }
+
+    /** Whether a leader has taken the log on this disk into {@code group}, so this directory has not founded it. */
+    public boolean hasJoined(long group) {
+        return !get(group).own().equals(EntryId.ZERO);
     }
 
     public Doubt doubt(long group) {

@@ -53,9 +53,6 @@ class MessageFilterTest {
             read            | ON_ITS_OWN outsider              | drop not-a-member
             proposal        | ON_ITS_OWN                       | pass
             proposal        | outsider                         | pass
-            append          | SENDER_IS_OUTSIDER               | drop former-member
-            campaign        | SENDER_IS_OUTSIDER               | drop former-member
-            acknowledgement | SENDER_IS_OUTSIDER               | pass
             append          | MAY_BE_DISOWNED                  | drop may-be-stray
             append          | SENDER_MAY_PROVE_LOSS            | drop may-be-stray
             heartbeat       | SENDER_MAY_PROVE_LOSS            | drop may-be-stray
@@ -107,7 +104,6 @@ class MessageFilterTest {
             ON_ITS_OWN       | true  | drop other-history
             later-generation | true  | drop other-generation
             LOST_DATA empty  | true  | pass
-            SENDER_IS_OUTSIDER | true | drop former-member
             MAY_BE_DISOWNED  | true  | drop may-be-stray
             SENDER_MAY_PROVE_LOSS       | true | drop may-be-stray
             SENDER_MAY_PROVE_LOSS empty | true | pass

@@ -24,6 +24,8 @@ final class Reinstalls {
     private final Chance chance;
     /** By reinstalled host, the hosts that its present disk has certainly met. */
     private final Map<Long, Set<Long>> met = new TreeMap<>();
+    /** By reinstalled host, the numbers of the groups that its present disk has founded. */
+    private final Map<Long, Set<Long>> founded = new TreeMap<>();
 
     Reinstalls(RepairCluster cluster) {
         this.cluster = cluster;
@@ -49,6 +51,7 @@ final class Reinstalls {
         host.discardOldMachines();
         host.declareFutureGroups();
         met.put(host.id, new TreeSet<>(Set.of(host.id)));
+        founded.remove(host.id);
         if (chance.once(4)) {
             cluster.pass(FORGOTTEN);
         } else if (!chance.once(6)) {
@@ -86,6 +89,18 @@ final class Reinstalls {
         });
     }
 
+    /** Notes a new group. A reinstalled founder cannot rule out that all founders have started on empty directories (ADR 5). */
+    void founded(RepairGroup group) {
+        group.voters.stream().filter(met::containsKey)
+                .forEach(id -> founded.computeIfAbsent(id, ignored -> new TreeSet<>())
+                        .add(group.number));
+        allowFoundedStrays();
+    }
+
+    private void allowFoundedStrays() {
+        founded.forEach((id, groups) -> cluster.host(id).possibleStrays.addAll(groups));
+    }
+
     /** Notes that all groups are whole, so the members of each have met. */
     void settled() {
         met.forEach((id, known) -> {
@@ -93,5 +108,6 @@ final class Reinstalls {
             host.groups().forEach(group -> known.addAll(group.voters));
             host.possibleStrays.clear();
         });
+        allowFoundedStrays();
     }
 }

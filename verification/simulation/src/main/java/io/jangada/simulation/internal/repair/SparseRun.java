@@ -96,7 +96,7 @@ public final class SparseRun {
             }
         }
         cluster.found(founders);
-        reinstalls.expectMeeting(cluster.groups().getLast(), founders);
+        reinstalls.founded(cluster.groups().getLast());
     }
 
     /** Moves a member to a reinstalled host, or to any host. */
