@@ -3,7 +3,7 @@ package io.jangada.raftnode.filter;
 
 import java.util.Locale;
 
-/** Why the {@link MessageFilter} drops or rewrites a message. Users see the labels in metrics, and docs/internals/protocol.md lists them. */
+/** Why the {@link MessageFilter} drops or rewrites a message. Metrics show the labels; docs/internals/protocol.md lists them. */
 public enum Reason {
     /** The group has stopped, and takes no snapshot. */
     STOPPED,

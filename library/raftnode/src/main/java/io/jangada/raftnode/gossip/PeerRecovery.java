@@ -221,7 +221,7 @@ public final class PeerRecovery {
                 && getsPages(message.to()) && !group.votingRight().isWarned(message.to());
     }
 
-    /** Tells {@code group}, which is {@linkplain VotingRight#isOnItsOwn on its own}, that {@code leader} leads other members. Any thread. */
+    /** Tells {@code group}, which is {@linkplain VotingRight#isOnItsOwn on its own}, that {@code leader} leads others. Any thread. */
     public void rivalHeard(Recovery group, long leader) {
         Introduction last = peers.introduction(leader);
         group.inbox().post(new GroupEvent.RivalHeard(

@@ -267,8 +267,8 @@ public final class RecoveryPlanner {
                     + survivors
                     + ". Even a member that reports lost-data may have the most data. (1) Check whether a"
                     + " host was started without its data volume. If so, restart that host on its volume, but only"
-                    + " if no leader has since begun to repair it, and none of its groups was declared new (declare-new). Keep both the"
-                    + " volume and the directory that"
+                    + " if no leader has since begun to repair it, and none of its groups was declared new"
+                    + " (declare-new). Keep both the volume and the directory that"
                     + " the host used instead. (2) In all other cases, check which members have your data. Then stop"
                     + " the group or the host on the other members, and plan again");
         } else if (best != own.memberId()) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares this member's list of founders with the lists of its peers. A log without committed entries has its members from the
- * configuration, so it takes a leader's entries only if that leader names the same members at the same index. Otherwise it needs a snapshot,
- * which has the true members. Thread-safe: a concurrent map, and volatile fields.
+ * configuration, so it takes a leader's entries only if that leader names the same members at the same index. Otherwise it needs a
+ * snapshot, which has the true members. Thread-safe: a concurrent map, and volatile fields.
  */
 public final class FirstEntries {
     /** What a peer's answers say about this member's list. Without a verdict, none has named voters of this generation. */

@@ -70,8 +70,7 @@ public final class OlderRepair {
 
     /**
      * Whether a peer keeps the binding {@code told}, although it has committed the entry that has cleared it. An earlier release has then
-     * applied that entry there. This procedure is safe although any log of the member counts, so the member may take the ID that this
-     * peer expects.
+     * applied that entry there. The older repair is safe although any log counts, so the member may take the ID that the peer expects.
      *
      * @param own the last binding that the member knows of itself
      */

@@ -24,7 +24,7 @@ public record PeerLog(long peer, GroupReport last, Binding binding, boolean lack
         return last.votes() && isBound(members);
     }
 
-    /** Whether the peer's acknowledgements count. A learner's progress stays after its promotion, so it too must come from the bound log. */
+    /** Whether the peer's acknowledgements count. A learner's progress stays after its promotion, so it too needs the bound log. */
     public boolean follows(AppliedMembership members) {
         if (last.votes()) {
             return isBound(members);

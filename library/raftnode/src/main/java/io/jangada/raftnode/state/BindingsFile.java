@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair, and was never promoted, has no file. Thread-safe:
- * a concurrent map, and a lock while it writes.
+ * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair, and was never promoted,
+ * has no file. Thread-safe: a concurrent map, and a lock while it writes.
  */
 public final class BindingsFile {
     /** The name of the file, in the log's directory. */
