@@ -21,11 +21,11 @@ public final class DestinationOptions {
     /** For the help. */
     public static final String DEST = "The backup's location: a directory, or s3://BUCKET/PREFIX.";
 
-    @Option(names = "--s3-endpoint", paramLabel = "URL", description = "S3 endpoint (default: AWS_ENDPOINT_URL if set, otherwise Amazon S3).")
+    @Option(names = "--s3-endpoint", paramLabel = "URL", description = "S3 endpoint (default: AWS_ENDPOINT_URL, the profile's endpoint_url, or Amazon S3).")
     private String endpoint = "";
     @Option(names = "--s3-region", paramLabel = "REGION", description = "Bucket region (default: AWS_REGION, the profile's region, or us-east-1).")
     private String region = "";
-    @Option(names = "--s3-cacert", paramLabel = "FILE", description = "CA file for S3 and STS (default: AWS_CA_BUNDLE, or the JDK's CAs).")
+    @Option(names = "--s3-cacert", paramLabel = "FILE", description = "CA file for S3 and STS (default: AWS_CA_BUNDLE, the profile's ca_bundle, or the JDK's CAs).")
     private String caFile = "";
     @Option(names = "--s3-addressing-style", paramLabel = "STYLE", description = "How URLs name the bucket: path (HOST/BUCKET), virtual (BUCKET.HOST), or auto (default: virtual for AWS, path for other endpoints).")
     private String addressingStyle = "";

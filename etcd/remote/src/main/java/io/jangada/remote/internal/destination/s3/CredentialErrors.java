@@ -49,7 +49,7 @@ final class CredentialErrors {
     /* STS may quote a token that it rejects. */
     private static String withoutToken(String text) {
         return SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getStringValue()
-                .or(() -> CredentialSource.activeProfile()
+                .or(() -> AwsProfile.active()
                         .flatMap(profile -> profile.property("web_identity_token_file")))
                 .flatMap(CredentialErrors::token).map(token -> text.replace(token, "***"))
                 .orElse(text);

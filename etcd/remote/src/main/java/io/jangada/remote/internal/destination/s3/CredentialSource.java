@@ -16,8 +16,6 @@ import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.profiles.Profile;
-import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
@@ -67,8 +65,8 @@ record CredentialSource(String name, Supplier<AwsCredentialsProvider> providers)
 
     /* A profile that only sets a region is no source. A mistyped profile is a source that fails. */
     private static Optional<CredentialSource> profile() {
-        String name = profileName();
-        boolean isSource = activeProfile()
+        String name = AwsProfile.name();
+        boolean isSource = AwsProfile.active()
                 .map(profile -> profile.properties().keySet().stream()
                         .anyMatch(PROFILE_PROPERTY.asMatchPredicate()))
                 .orElse(!name.equals("default"));
@@ -91,15 +89,6 @@ record CredentialSource(String name, Supplier<AwsCredentialsProvider> providers)
                 .findFirst().map(file -> new CredentialSource(file.toString(), () -> {
                     throw SdkClientException.create("the path is not a readable file");
                 }));
-    }
-
-    static Optional<Profile> activeProfile() {
-        return ProfileFile.defaultProfileFile().profile(profileName());
-    }
-
-    private static String profileName() {
-        return ProfileFileSystemSetting.AWS_PROFILE.getStringValue().filter(name -> !name.isBlank())
-                .orElse("default");
     }
 
     /** A warning if this source is the host's, although a setting suggests that the operator meant another one. */

@@ -62,11 +62,17 @@ final class S3Clients {
         }
     }
 
+    /* The SDK lacks the profile's s3 section, and refuses to combine another store with Amazon's variants. botocore ignores them there. */
     private static S3EndpointProvider endpoints(String style) {
         S3EndpointProvider usual = S3EndpointProvider.defaultProvider();
-        return call -> usual.resolveEndpoint(call.toBuilder()
-                .forcePathStyle(
-                        style.equals("auto") ? call.endpoint() != null : style.equals("path"))
-                .build());
+        boolean isDualStack = S3Settings.isOnInProfile("s3.use_dualstack_endpoint");
+        boolean isAccelerated = S3Settings.isOnInProfile("s3.use_accelerate_endpoint");
+        return call -> usual.resolveEndpoint(call.endpoint() == null
+                ? call.toBuilder().useDualStack(isDualStack || call.useDualStack())
+                        .accelerate(isAccelerated)
+                        .forcePathStyle(style.equals("path") && !isAccelerated).build()
+                : call.toBuilder().useDualStack(false).useFips(false)
+                        .forcePathStyle(!style.equals("virtual"))
+                        .build());
     }
 }

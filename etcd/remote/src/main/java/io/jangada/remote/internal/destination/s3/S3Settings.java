@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How a command reaches S3. For an empty text, the usual variable applies.
+ * How a command reaches S3. For an empty text, the usual variable or the AWS profile applies.
  *
  * @param variables the environment; the SDK reads the credentials by itself
  * @param stallMax how long the store may be silent before an attempt fails
@@ -32,7 +32,7 @@ public record S3Settings(String endpoint, String region, String caFile, String a
                 STALL_MAX);
     }
 
-    /** A text, and the flag or variable that it comes from. */
+    /** A text, and the flag, variable or profile setting that it comes from. */
     record Value(String source, String text) {
         URI url() {
             try {
@@ -53,15 +53,34 @@ public record S3Settings(String endpoint, String region, String caFile, String a
         }
     }
 
+    /** Empty for Amazon's own endpoints. The order is that of the AWS CLI (its user guide, "Using endpoints"). */
     Optional<URI> chosenEndpoint() {
-        return flag("--s3-endpoint", endpoint)
-                .or(() -> variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")).map(value -> {
-                    if (value.text().contains("@")) {
-                        throw value.refused(
-                                "but must not contain credentials; put them in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-                    }
-                    return value.url();
-                });
+        return flag("--s3-endpoint", endpoint).or(this::configuredEndpoint).map(value -> {
+            if (value.text().contains("@")) {
+                throw value.refused(
+                        "but must not contain credentials; put them in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+            }
+            return value.url();
+        });
+    }
+
+    private Optional<Value> configuredEndpoint() {
+        if (isTrue(variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
+                .or(() -> AwsProfile.setting("ignore_configured_endpoint_urls")))) {
+            return Optional.empty();
+        }
+        return variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
+                .or(() -> AwsProfile.serviceSetting("s3.endpoint_url"))
+                .or(() -> AwsProfile.setting("endpoint_url"));
+    }
+
+    /** Whether the profile turns {@code setting} on. */
+    static boolean isOnInProfile(String setting) {
+        return isTrue(AwsProfile.setting(setting));
+    }
+
+    private static boolean isTrue(Optional<Value> value) {
+        return value.filter(one -> one.text().equalsIgnoreCase("true")).isPresent();
     }
 
     Optional<String> chosenRegion() {
@@ -77,9 +96,8 @@ public record S3Settings(String endpoint, String region, String caFile, String a
     /** "path", "virtual" or "auto". The profile's style belongs to the endpoint that other AWS tools use, so --s3-endpoint ignores it. */
     String chosenAddressingStyle() {
         if (addressingStyle.isEmpty()) {
-            return CredentialSource.activeProfile().filter(ignored -> endpoint.isEmpty())
-                    .flatMap(profile -> profile.property("s3.addressing_style"))
-                    .filter("virtual"::equals).orElse("auto");
+            return AwsProfile.setting("s3.addressing_style").filter(ignored -> endpoint.isEmpty())
+                    .map(Value::text).filter(style -> style.matches("path|virtual")).orElse("auto");
         }
         if (!addressingStyle.matches("path|virtual|auto")) {
             throw new Value("--s3-addressing-style", addressingStyle)
@@ -89,7 +107,12 @@ public record S3Settings(String endpoint, String region, String caFile, String a
     }
 
     Optional<Value> chosenCaFile() {
-        return flag("--s3-cacert", caFile).or(() -> variable("AWS_CA_BUNDLE"));
+        return flag("--s3-cacert", caFile).or(this::configuredCaFile);
+    }
+
+    /** The CAs that other AWS tools use. */
+    Optional<Value> configuredCaFile() {
+        return variable("AWS_CA_BUNDLE").or(() -> AwsProfile.setting("ca_bundle"));
     }
 
     private static Optional<Value> flag(String name, String text) {

@@ -31,7 +31,7 @@ final class S3Trust {
     /** Here --s3-cacert adds to the other CAs, because a private gateway to S3 may go with Amazon's STS. */
     static Optional<TrustManager[]> forSts(S3Settings settings) {
         return settings.chosenCaFile().map(file -> managers(Iterables.concat(read(file),
-                settings.variable("AWS_CA_BUNDLE").map(S3Trust::read).orElseGet(S3Trust::ofJdk))));
+                settings.configuredCaFile().map(S3Trust::read).orElseGet(S3Trust::ofJdk))));
     }
 
     /** The SDK asks a container's agent through the JDK's client, which only has a global setting. */
