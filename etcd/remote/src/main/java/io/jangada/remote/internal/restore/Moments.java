@@ -21,11 +21,18 @@ import java.time.format.ResolverStyle;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and prints times as people type them, in the {@code localZone}. Immutable. */
-public record Moments(Clock clock, LocalZone localZone) {
+/**
+ * Reads and prints times as people type them, in the {@code localZone}. Immutable.
+ *
+ * @param systemOffset the offset that {@code date} uses at a time, if known. A local time is refused if the zone disagrees
+ */
+public record Moments(Clock clock, LocalZone localZone,
+        Function<Instant, Optional<ZoneOffset>> systemOffset) {
+
     private static final DateTimeFormatter EXACT = DateTimeFormatter
             .ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
     private static final Pattern TIME = Pattern.compile(
@@ -43,7 +50,7 @@ public record Moments(Clock clock, LocalZone localZone) {
 
     /** Uses the zone of {@code clock}. */
     public Moments(Clock clock) {
-        this(clock, LocalZone.of(clock.getZone()));
+        this(clock, LocalZone.of(clock.getZone()), time -> Optional.empty());
     }
 
     /** Uses the system's clock, and the same zone as {@code date}. */
@@ -52,7 +59,7 @@ public record Moments(Clock clock, LocalZone localZone) {
         LocalZone zone = tz == null
                 ? LocalZone.of(ZoneId.systemDefault())
                 : LocalZone.of(tz, ZoneId.systemDefault());
-        return new Moments(Clock.system(zone.id()), zone);
+        return new Moments(Clock.system(zone.id()), zone, DateProgram::offsetAt);
     }
 
     /**
@@ -102,6 +109,9 @@ public record Moments(Clock clock, LocalZone localZone) {
                 : localZone.offsetOf(zone, local).orElseThrow(() -> refusal(typed,
                         "has an ambiguous time zone. Replace " + zone.toUpperCase(Locale.ROOT)
                                 + " with its offset, such as -0500"));
+        if (!zone.matches("[-+].*|utc|gmt")) {
+            requireSystemOffset(typed, local.toInstant(offset));
+        }
         return new Moment.AtTime(local.toInstant(offset).toEpochMilli(), false);
     }
 
@@ -123,6 +133,9 @@ public record Moments(Clock clock, LocalZone localZone) {
         LocalDateTime local = date
                 .atTime(LocalTime
                         .parse(parts.group(2).replace(',', '.').replaceFirst("^\\d:", "0$0")));
+        if (parts.group(3) == null) {
+            requireSystemOffset(typed, local.atZone(zone).toInstant());
+        }
         var change = zone.getRules().getTransition(local);
         if (change != null) {
             throw refusal(typed,
@@ -132,6 +145,18 @@ public record Moments(Clock clock, LocalZone localZone) {
                             + EXACT.format(local.atOffset(change.getOffsetAfter())));
         }
         return new Moment.AtTime(local.atZone(zone).toInstant().toEpochMilli(), false);
+    }
+
+    private void requireSystemOffset(String typed, Instant time) {
+        ZoneOffset own = localZone.id().getRules().getOffset(time);
+        systemOffset.apply(time).filter(offset -> !offset.equals(own)).ifPresent(offset -> {
+            throw refusal(typed,
+                    "is a local time, but \"date\" uses the offset " + offset
+                            + " for it, and Java uses "
+                            + own + " (" + localZone.id()
+                            + "). Add the offset that you mean, as in \"14:05"
+                            + offset + "\"");
+        });
     }
 
     /** A duration as in Go's flags, also with weeks and days, and with the units as words. Empty if {@code text} is none. */

@@ -8,7 +8,11 @@ import io.jangada.remote.internal.output.CommandFailure;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -73,7 +77,40 @@ class MomentsTest {
     }
 
     private Moments withTz(String tz) {
-        return new Moments(moments.clock(), LocalZone.of(tz, moments.clock().getZone()));
+        return new Moments(moments.clock(), LocalZone.of(tz, moments.clock().getZone()),
+                time -> Optional.empty());
+    }
+
+    /** As with Tokyo's zone file mounted over /etc/localtime. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2026-03-01 14:05              | true
+            yesterday 14:05               | true
+            Sun Mar 1 14:05:30 CET 2026   | true
+            Sun Mar 1 14:05:30 UTC 2026   | false
+            2026-03-01 14:05+09:00        | false
+            10m                           | false
+            """)
+    void localTimeIsRefusedIfDateMeansAnotherOffset(String typed, boolean isRefused) {
+        Moments mounted = new Moments(moments.clock(), moments.localZone(),
+                time -> Optional.of(ZoneOffset.ofHours(9)));
+
+        if (isRefused) {
+            assertThatThrownBy(() -> mounted.parse(typed)).isInstanceOf(CommandFailure.class)
+                    .hasMessageContainingAll("+09:00", "Europe/Berlin");
+        } else {
+            assertThat(mounted.parse(typed)).isEqualTo(moments.parse(typed));
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void dateConfirmsTheLocalTimesOfThisSystem() {
+        Moment.AtTime read = (Moment.AtTime) Moments.local().parse("2026-07-01 14:05");
+        Instant time = Instant.ofEpochMilli(read.millis());
+
+        assertThat(time.atOffset(DateProgram.offsetAt(time).orElseThrow()).toLocalTime())
+                .hasToString("14:05");
     }
 
     @Test
