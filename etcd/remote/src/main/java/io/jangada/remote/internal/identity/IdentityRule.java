@@ -36,8 +36,9 @@ final class IdentityRule {
         if (Collections.disjoint(then.getEndpointsList(), now.getEndpointsList())) {
             return Optional.of(Doubt.OTHER_ENDPOINTS);
         }
-        // A server that tells no origin counts as plain, as it does for its peers.
-        if (!Origin.agree(then.getOrigin(), now.getOrigin())) {
+        // Release 0.5.0 has an origin, but does not tell it. The log and the content then decide, as they do for etcd.
+        if (then.hasOrigin() && now.hasOrigin()
+                && !Origin.agree(then.getOrigin(), now.getOrigin())) {
             return Optional.of(Doubt.OTHER_ORIGIN);
         }
         if (later.getRevision() < earlier.getRevision()) {

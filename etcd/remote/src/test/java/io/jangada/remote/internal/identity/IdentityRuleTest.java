@@ -57,12 +57,22 @@ class IdentityRuleTest {
 
     @Test
     void refusesAnotherOrigin() {
+        then.setOrigin(ByteString.EMPTY);
         now.setOrigin(forced(1));
         assertRefused(Doubt.OTHER_ORIGIN, Kinship.SAME_ADDRESS);
         then.setOrigin(forced(2));
         assertRefused(Doubt.OTHER_ORIGIN, Kinship.SAME_ADDRESS);
         then.setOrigin(forced(1));
         assertAccepted(Kinship.SAME_IDENTITY);
+    }
+
+    /** A member that was once restored is upgraded from 0.5.0, which tells no origin. */
+    @Test
+    void originThatOnlyOneSideTellsLeavesTheDecisionToTheLog() {
+        now.setOrigin(forced(1));
+        assertAccepted(Kinship.SAME_IDENTITY);
+        now.setTerm(1);
+        assertRefused(Doubt.OTHER_LOG, Kinship.SAME_ADDRESS);
     }
 
     @Test
@@ -75,6 +85,7 @@ class IdentityRuleTest {
 
     @Test
     void refusesAnOriginOfAnUnknownFormat() {
+        then.setOrigin(ByteString.EMPTY);
         now.setOrigin(ByteString.copyFromUtf8("unknown"));
         assertRefused(Doubt.OTHER_ORIGIN, Kinship.SAME_ADDRESS);
     }
