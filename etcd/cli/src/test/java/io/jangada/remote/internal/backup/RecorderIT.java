@@ -9,6 +9,7 @@ import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.backup.Recorder.State;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.migrate.OneMember;
@@ -16,6 +17,10 @@ import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +78,48 @@ class RecorderIT extends BackupScenario {
         writer.round();
         assertThat(site.latest()).isEqualTo(source.state());
         assertThat(site.restore(justBefore, 0).state()).isEqualTo(before);
+    }
+
+    @Test
+    void idleBackupReplacesLostFilesWithinThreeHeartbeats() throws IOException {
+        keepUp(1);
+        try (Stream<Path> files = Files.walk(site.dest)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.delete(file);
+            }
+        }
+
+        keepUp(3 * ROUNDS_PER_HEARTBEAT + 2);
+
+        assertThat(site.linesWith("has lost files")).isOne();
+        assertThat(site.latest()).isEqualTo(source.state());
+    }
+
+    /** Other runs would make each idle round a segment. */
+    @Test
+    void silentEndpointLeavesTheRunsAsTheyAre() throws IOException {
+        String silent;
+        try (var unused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            silent = "127.0.0.1:" + unused.getLocalPort();
+        }
+        Side side = member.side();
+        try (EtcdClient client = side.client().of(List.of(member.endpoint(), silent))) {
+            Side both = side.with(client);
+            both.connect();
+            Set<Long> before = both.runs();
+
+            both.findRestartedMembers();
+
+            assertThat(both.runs()).isEqualTo(before);
+        }
+    }
+
+    private void keepUp(int roundCount) {
+        for (int round = 0; round < roundCount; round++) {
+            rounds(1, writer);
+            writer.recorder.keepUp();
+            writer.upkeep.awaitJob();
+        }
     }
 
     @Test

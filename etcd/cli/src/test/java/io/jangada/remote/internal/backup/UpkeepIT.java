@@ -44,7 +44,8 @@ class UpkeepIT extends BackupScenario {
         }
         assertThat(count("create", "snapshot")).isOne();
         // A bucket deletes in batches, but needs about 8 more requests for them and for the pages of listings.
-        assertThat(calls.size() - count("delete", "")).isLessThan(105);
+        int probeCount = 4 * 12; // Four between two checks.
+        assertThat(calls.size() - count("delete", "")).isLessThan(105 + probeCount);
         assertThat(site.verify()).isEmpty();
     }
 

@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class Upkeep implements AutoCloseable {
     /** A check costs four requests, so checks follow the segments and not the clock. */
     private static final int SEGMENTS_PER_CHECK = 15;
+    /** An idle cluster has few segments. So one request looks in between whether DEST was emptied. */
+    private static final int HEARTBEATS_PER_PROBE = 3;
     private static final int ROUNDS_PER_MEMBER_CHECK = 2;
     /** After this many failed rounds in a row, the destination may be full. */
     private static final int FAILED_ROUNDS_MIN = 4;
@@ -60,6 +62,7 @@ final class Upkeep implements AutoCloseable {
     private @Nullable Connection writing;
     private BackupHeader newest = BackupHeader.getDefaultInstance();
     private BackupHeader checked = BackupHeader.getDefaultInstance();
+    private long probedMillis;
     private boolean isRetentionDue = true;
 
     /** The source on the connections for which the chain is proved. */
@@ -141,6 +144,7 @@ final class Upkeep implements AutoCloseable {
             restartRetention();
         }
         maybeDelete(header);
+        maybeProbe(header);
         if (isCheckDue(header) || (isSnapshotDue(header) && snapshotPause.isOver(round))) {
             attempt(checkPause, "check " + job.files().destination(), () -> {
                 findNewestSnapshot(header);
@@ -199,6 +203,21 @@ final class Upkeep implements AutoCloseable {
     private boolean isCheckDue(BackupHeader last) {
         return last.getChain() != checked.getChain()
                 || last.getNumber() >= checked.getNumber() + SEGMENTS_PER_CHECK;
+    }
+
+    /* Makes a check due if the segment of the last one is gone. */
+    private void maybeProbe(BackupHeader last) {
+        long sinceMillis = last.getTimeMillis() - Math.max(probedMillis, checked.getTimeMillis());
+        if (isCheckDue(last) || sinceMillis < HEARTBEATS_PER_PROBE * job.heartbeat().toMillis()) {
+            return;
+        }
+        attempt(checkPause, "check " + job.files().destination(), () -> {
+            if (!job.files().chain(last.getChain(), checked.getNumber())
+                    .numbers(FileName.Kind.SEGMENT).contains(checked.getNumber())) {
+                checked = BackupHeader.getDefaultInstance();
+            }
+            probedMillis = last.getTimeMillis();
+        });
     }
 
     private boolean isSnapshotDue(BackupHeader last) {

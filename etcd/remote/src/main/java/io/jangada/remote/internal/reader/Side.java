@@ -58,6 +58,8 @@ public final class Side {
     /** The one of them that gets the calls; null before the first connection. */
     private @Nullable Login member;
 
+    /** Stands for this connection among the {@link #runs}. */
+    private long connectionRun;
     /** Empty until somebody asks. */
     private Set<Long> runs = Set.of();
 
@@ -82,6 +84,7 @@ public final class Side {
         Side fork = copy();
         fork.members = members;
         fork.member = member;
+        fork.connectionRun = connectionRun;
         fork.runs = runs;
         fork.isJangada = isJangada;
         return fork;
@@ -115,6 +118,7 @@ public final class Side {
         members = found.stream().filter(one -> !one.status().getIsLearner()).toList();
         member = members.stream().max(Comparator.comparing(Login::leads))
                 .orElseThrow(() -> failures.isEmpty() ? silence() : failures.getLast());
+        connectionRun = UUID.randomUUID().getLeastSignificantBits();
         runs = Set.of();
         knownCompactRevision = 1;
         isJangada = Calls.unless(Status.Code.UNIMPLEMENTED,
@@ -185,7 +189,7 @@ public final class Side {
     /** A number for each member that changes when it starts again, and one for this connection. */
     public Set<Long> runs() {
         if (runs.isEmpty()) {
-            Set<Long> found = new HashSet<>(Set.of(UUID.randomUUID().getLeastSignificantBits()));
+            Set<Long> found = new HashSet<>(Set.of(connectionRun));
             run().ifPresent(found::add);
             atOtherMembers().forEach(other -> other.run().ifPresent(found::add));
             revision(); // The metrics came by other connections. This fails if the cluster was replaced meanwhile.
@@ -211,6 +215,7 @@ public final class Side {
                 || !members.stream().allMatch(Login::lasts)) {
             Side again = copy();
             again.connect();
+            again.connectionRun = connectionRun; // A new number would cost an idle backup a file each time.
             Set<Long> found = again.runs();
             revision(); // The old connection still has a quorum, so it is the same cluster.
             members = again.members;
