@@ -8,6 +8,7 @@ tell them apart. Some members then return to their true directories, and offer t
 The guards. Without any one of them TLC finds a stray log that a true member could repair, or a true log with a mark:
   stranger  A directory marks its log if a peer that it has never met proves its first loss.
   narrow    It does so only if that stranger runs the group. A reinstalled host has a true log, and meets former peers from other groups.
+  promise   A stranger that remembers the lost disk's promises in the group counts too. Its state machine may still be opening.
   unmet     It also does so if the group has a voter that it has never met. That voter may have the true log.
   founder   It also does so if it has founded the group. All founders may be on wrong directories, and have met each other there.
   wait      It records no new peer that names a run which it lacks. It would seem to have met that peer.
@@ -31,7 +32,7 @@ CONSTANTS
     Reinstalled,  \* whether they have instead joined the true group, whose members never knew the old disks
     Guards
 
-ASSUME Guards \subseteq {"stranger", "narrow", "unmet", "founder", "wait", "disown"}
+ASSUME Guards \subseteq {"stranger", "narrow", "promise", "unmet", "founder", "wait", "disown"}
 
 VARIABLES
     place,   \* where each host runs: "true" or "wrong"
@@ -92,6 +93,7 @@ RecordLoss(m, p) ==
     LET isSuspect == "stranger" \in Guards /\ ~Copies /\ HasEntries(m) /\ Recorded(m) # {} /\ p \notin Recorded(m)
         isImplicated == \/ "narrow" \notin Guards
                         \/ p \in running
+                        \/ "promise" \in Guards /\ p \in Successors
                         \/ "founder" \in Guards /\ m \notin Joiners
                         \/ "unmet" \in Guards /\ ~(Members \ {m} \subseteq Recorded(m)) IN
     /\ NamesMissingRun(p, m) /\ ~Doubts(m, p)
@@ -113,6 +115,7 @@ Spec == Init /\ [][Next]_vars
 MayBeContinued(m) == isStray[m] /\ wrong[m].hasLoss /\ ~wrong[m].isMarked /\ \E p \in running : wrong[m].known[p] = "true"
 
 \* TLC refutes this for copies: they have met all peers. ADR 5 lists that as an undetected loss.
+\* It also refutes it for a joiner that has met all voters, if an outsider gives the proof. That joiner sees what a reinstalled host sees.
 NoStrayLogIsContinued == \A m \in Late : ~MayBeContinued(m)
 
 AReturnRevealsAStrayLog == \A m \in Late : MayBeContinued(m) => \E p \in Late \ {m} : wrong[m].known[p] = "wrong"

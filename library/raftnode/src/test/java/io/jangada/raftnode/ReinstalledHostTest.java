@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,37 @@ class ReinstalledHostTest {
         proveLoss();
 
         assertThat(isLeftBehind()).isTrue();
+    }
+
+    /** Host 2 grows the group again. Member 3 has the true log, but has not started it. With many groups, host 1 asks it about none. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void joinedGroupIsStrayIfTheStrangerRemembersTheLostDiskInIt(boolean hasManyGroups)
+            throws IOException {
+        open(2, 3);
+        growFromSecondHost(1, 3);
+        cluster.loops.runFor(Duration.ofSeconds(15)); // Host 3 saves its peers' promises every ten seconds.
+        List.of(1L, 2L, 3L).forEach(hosts::crash);
+        cluster.disks.keySet().removeAll(List.of(1L, 2L));
+        open(1, 2);
+        growFromSecondHost(1);
+        if (hasManyGroups) {
+            hosts.begin(3, 1, 2);
+        }
+
+        open(3);
+        hosts.pause();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    private void growFromSecondHost(long... joiners) throws IOException {
+        hosts.begin(1, 2);
+        hosts.write(2, 1, "first");
+        for (long id : joiners) {
+            hosts.start(id, Hosts.config(1, GroupStart.JOIN, id));
+            hosts.done(hosts.node(2, 1).membership().addVoter(Hosts.member(id), Cluster.LONG));
+        }
     }
 
     /** Host 1 has met all voters. If they repaired it, it would later testify against their true volumes. */

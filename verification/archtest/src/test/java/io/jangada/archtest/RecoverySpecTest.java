@@ -303,6 +303,7 @@ class RecoverySpecTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             narrow;  Late = {a}, Reinstalled = TRUE;                  NoTrueLogIsMarked
+            promise; Members = {a,b}, Successors = {d}, Outsiders = {}; NoStrayLogIsContinued
             founder; Late = {a,b,c}, Joiners = {}, Successors = {d};  NoStrayLogIsContinued
             """)
     void strangerMarksNeitherTooManyLogsNorTooFew(String guard, String constants, String broken)
@@ -312,6 +313,14 @@ class RecoverySpecTest {
         assertThat(check("StrayLogs", model)).contains(HOLDS);
         assertThat(check("StrayLogs", without(model, guard)))
                 .contains("Invariant " + broken + " is violated");
+    }
+
+    /** ADR 5 lists this limit. */
+    @Test
+    void outsiderRevealsNoStrayLogOfAJoinerThatHasMetAllVoters() throws Exception {
+        assertThat(check("StrayLogs",
+                with(model("StrayLogs.cfg"), "Members = {a,b}, Successors = {d}")))
+                .contains("NoStrayLogIsContinued is violated");
     }
 
     @Test

@@ -117,11 +117,11 @@ public final class LossCheck {
             case NO_LOSS -> passToGroups(peer, answer);
             case UNDECIDED -> disputeSinceNanos.putIfAbsent(peer, clock.nanos());
             case SECOND_PROCESS -> failIfConflictLasts(peer, answer.known());
-            case LOST_RUN -> recordLostRun(peer, answer.known());
+            case LOST_RUN -> recordLostRun(peer, answer);
             case SUCCESSOR -> {
                 scope.superseded();
                 groups.stream().forEach(group -> group.votingRight().superseded());
-                recordLostRun(peer, answer.known());
+                recordLostRun(peer, answer);
             }
         }
     }
@@ -231,7 +231,8 @@ public final class LossCheck {
      * Every group must record its loss first. Once the directory remembers the lost run, the peer accepts the current run, and no longer
      * reveals the loss.
      */
-    private void recordLostRun(long peer, Run run) {
+    private void recordLostRun(long peer, RecoveryAnswer answer) {
+        Run run = answer.known();
         scope.coverAllGroups();
         boolean isRecorded = true;
         Set<Long> started = new HashSet<>();
@@ -242,7 +243,8 @@ public final class LossCheck {
         StrayLogs strays = ledger.strays();
         // At once: a leader that never met this member may begin the repair.
         boolean areMarked = !witnesses.isLoneStranger(peer) || !strays.mayHaveBegunAgain(run)
-                || strays.markAfterProof(id -> hasOwnEntries(peer, id));
+                || strays.markAfterProof(id -> hasOwnEntries(peer, id) || Generations
+                        .isPastStart(answer.promises().getOrDefault(id, EntryId.ZERO)));
         if (areMarked && isRecorded && !file.isFull() && spared.mark()) {
             record(run, started);
         }

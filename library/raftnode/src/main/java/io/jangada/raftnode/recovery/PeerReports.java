@@ -202,6 +202,11 @@ final class PeerReports {
         return promises.getOrDefault(group, EntryId.ZERO);
     }
 
+    /** The promises of earlier runs, sorted by group. */
+    synchronized Map<Long, EntryId> promises() {
+        return new TreeMap<>(promises);
+    }
+
     synchronized List<EntryId> positions(long group) {
         return List.of(promise(group), held.getOrDefault(group, EntryId.ZERO),
                 about(group).durable());

@@ -8,6 +8,7 @@ import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
+import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
@@ -309,6 +310,11 @@ public final class PromiseLedger {
             promises.put(id, group != null && group.isOutdated(promise) ? EntryId.ZERO : promise);
         }
         Run known = recorded(peer);
+        if (!isAcceptable(peer, report) && !known.sharesDirectory(report.run())) {
+            // The peer is about to judge its logs (StrayLogs). No report names the groups that have not started here yet.
+            Maps.first(of(peer).promises(), GroupSet.COUNT_MAX - promises.size())
+                    .forEach(promises::putIfAbsent);
+        }
         boolean isAlive = !known.equals(report.run()) && alive(peer).equals(Optional.of(known));
         reply.accept(new RecoveryAnswer(known, isAlive, promises, voterIn(peer, report), strangerIn,
                 electorates, bindings, file.saved().run()));

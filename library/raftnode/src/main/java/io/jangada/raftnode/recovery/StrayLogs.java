@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  * <li>A peer that has never met this directory proves its first loss, by a run of another directory. That also happens to a reinstalled
- *     host, so it says nothing about a group that this directory has joined, unless that peer runs the group, or the group has a voter
+ *     host, so it says nothing about a group that this directory has joined, unless that peer has the group, or the group has a voter
  *     that this directory has never met.
  * <li>A peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this directory has recorded.
  * <li>A peer has entries of a group that this member has continued alone: see {@link SparedLogs}.
@@ -61,12 +61,12 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
     /**
      * Marks the logs with a loss and with entries that a stranger's proof concerns.
      *
-     * @param isRunByStranger tests whether the stranger runs a group, and is not just joining it
+     * @param strangerHas tests whether the stranger has its own entries of a group, or remembers the lost disk in it
      * @return whether the marks are durable
      */
-    boolean markAfterProof(LongPredicate isRunByStranger) {
+    boolean markAfterProof(LongPredicate strangerHas) {
         return mark(suspects().stream().filter(log -> !hasJoined(log)
-                || isRunByStranger.test(log.group()) || hasUnmetVoter(log))
+                || strangerHas.test(log.group()) || hasUnmetVoter(log))
                 .map(StoredGroup::group).toList(), Doubt.STRAY);
     }
 
