@@ -28,10 +28,10 @@ class ReinstalledHostTest {
         hosts.crash(OUTSIDER);
     }
 
-    /** The first snapshot of host 1 names the voter that it has replaced, even if that one is dead. A later one does not show the join. */
+    /** The first snapshot of host 1 names the voter that it has replaced, even if that one is dead. A later one does not show the move. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void groupThatTheHostHasJoinedGetsARepair(boolean replacesDeadVoter) throws IOException {
+    void groupThatHasMovedToTheHostGetsARepair(boolean replacesDeadVoter) throws IOException {
         hosts.crash(1);
         open(2, 3, 4);
         hosts.begin(1, 2, 3, 4);
@@ -63,13 +63,13 @@ class ReinstalledHostTest {
     @Test
     void strangerMayJoinTheGroup() throws IOException {
         hosts.crash(1);
-        open(2, 3);
-        hosts.begin(1, 2, 3);
+        open(2, 3, 4);
+        hosts.begin(1, 2, 3, 4);
         hosts.lead(2, 1);
         cluster.disks.remove(1L);
         open(1);
         hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
-        hosts.done(hosts.node(2, 1).membership().addVoter(Hosts.member(1), Cluster.LONG));
+        hosts.done(hosts.node(2, 1).membership().move(4, Hosts.member(1), Cluster.LONG));
         cluster.loses = parcel -> parcel.from() + parcel.to() == 1 + OUTSIDER;
         open(OUTSIDER);
         hosts.start(OUTSIDER, Hosts.config(1, GroupStart.JOIN, OUTSIDER));
@@ -93,7 +93,7 @@ class ReinstalledHostTest {
         hosts.start(3, founders);
         hosts.write(2, 1, "wrong");
         hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
-        hosts.done(hosts.lead(2, 1).membership().addVoter(Hosts.member(1), Cluster.LONG));
+        hosts.done(hosts.lead(2, 1).membership().move(3, Hosts.member(1), Cluster.LONG));
         hosts.pause();
 
         proveLoss();
@@ -101,24 +101,38 @@ class ReinstalledHostTest {
         assertThat(isLeftBehind()).isTrue();
     }
 
-    /** Host 2 grows the group again. Member 3 has the true log, but has not started it. With many groups, host 1 asks it about none. */
+    /** The group begins again, and moves to host 1. Member 3 has the true log, but has not started it. With many groups, host 1 asks it about none. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void joinedGroupIsStrayIfTheStrangerRemembersTheLostDiskInIt(boolean hasManyGroups)
+    void movedGroupIsStrayIfTheStrangerRemembersTheLostDiskInIt(boolean hasManyGroups)
             throws IOException {
         open(2, 3);
         growFromSecondHost(1, 3);
         cluster.loops.runFor(Duration.ofSeconds(15)); // Host 3 saves its peers' promises every ten seconds.
         List.of(1L, 2L, 3L).forEach(hosts::crash);
         cluster.disks.keySet().removeAll(List.of(1L, 2L));
-        open(1, 2);
-        growFromSecondHost(1);
+        open(1, 2, 4);
+        growFromSecondHost(4);
+        hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
+        hosts.done(hosts.node(2, 1).membership().move(4, Hosts.member(1), Cluster.LONG));
         if (hasManyGroups) {
             hosts.begin(3, 1, 2);
         }
 
         open(3);
         hosts.pause();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    /** Host 1 has met all voters, and a leader has added it. But a program may do that at each start. */
+    @Test
+    void groupThatHasOnlyGrownToTheHostIsStray() throws IOException {
+        hosts.wipe(1);
+        open(2, 3);
+        growFromSecondHost(1, 3);
+
+        proveLoss();
 
         assertThat(isLeftBehind()).isTrue();
     }

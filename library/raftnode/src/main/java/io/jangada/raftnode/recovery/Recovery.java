@@ -88,9 +88,10 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
 
     /** Called once {@code change}, of the entry {@code id}, is in force. The bindings already have it. */
     public void changed(EntryId id, ConfChange change) {
-        if (change.changes()
+        // Only a move promotes a member together with another change.
+        if (change.changes().size() > 1 && change.changes()
                 .contains(new ConfChangeSingle(ConfChangeType.ADD_NODE, group.memberId()))) {
-            bindings.promoted(id);
+            bindings.movedHere(id);
         }
         rejoin.changed(id, change);
         votingRight.advance();

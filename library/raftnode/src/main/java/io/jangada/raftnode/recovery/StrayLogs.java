@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  * <li>A peer that has never met this directory proves its first loss, by a run of another directory. That also happens to a reinstalled
- *     host, so it says nothing about a group that this directory has joined, unless that peer has the group, or the group has a voter
+ *     host, so it says nothing about a group that has moved to this directory, unless that peer has the group, or the group has a voter
  *     that this directory has never met.
  * <li>A peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this directory has recorded.
  * <li>A peer has entries of a group that this member has continued alone: see {@link SparedLogs}.
@@ -59,21 +59,16 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
     }
 
     /**
-     * Marks the logs with a loss and with entries that a stranger's proof concerns.
+     * Marks the logs with a loss and with entries that a stranger's proof concerns. A program may found and grow a group again on empty
+     * directories, which then all meet. Unmarked, they would repair each other, and overwrite the true volumes.
      *
      * @param strangerHas tests whether the stranger has its own entries of a group, or remembers the lost disk in it
      * @return whether the marks are durable
      */
     boolean markAfterProof(LongPredicate strangerHas) {
-        return mark(suspects().stream().filter(log -> !hasJoined(log)
+        return mark(suspects().stream().filter(log -> !bindings.hasMovedHere(log.group())
                 || strangerHas.test(log.group()) || hasUnmetVoter(log))
                 .map(StoredGroup::group).toList(), Doubt.STRAY);
-    }
-
-    /* If all founders start on empty directories, each meets all voters. Their own leader would then repair them, and erase the proof. */
-    private boolean hasJoined(StoredGroup log) {
-        return bindings.hasJoined(log.group()) || log.mark().confState().learners()
-                .contains(file.saved().identity.memberId());
     }
 
     /* The log's snapshot may name a dead voter that this member has replaced. */

@@ -66,8 +66,8 @@ public final class Bindings {
         set(new EntryId(binding.at().term(), binding.logId()), table.byMember());
     }
 
-    /** Records that the entry {@code id} has promoted this member. Its log keeps its ID. */
-    public synchronized void promoted(EntryId id) {
+    /** Records that the entry {@code id} has moved the group to this member. Its log keeps its ID. */
+    public synchronized void movedHere(EntryId id) {
         if (table.own().equals(EntryId.ZERO)) {
             set(new EntryId(id.term(), 0), table.byMember());
         }

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair, and was never promoted,
+ * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair, and got no moved group,
  * has no file. Thread-safe: a concurrent map, and a lock while it writes.
  */
 public final class BindingsFile {
@@ -37,7 +37,7 @@ public final class BindingsFile {
     /**
      * The bindings of one group.
      *
-     * @param own the term and the ID with which a leader has bound or promoted the log on this disk; zero if none has
+     * @param own the term and the ID with which a leader has bound the log on this disk, or moved the group here; zero if none has
      */
     record Table(EntryId own, Map<Long, Binding> byMember, Doubt doubt) {
 
@@ -84,8 +84,8 @@ public final class BindingsFile {
         return update(group, before -> new Table(own, byMember, before.doubt()));
     }
 
-    /** Whether a leader has taken the log on this disk into {@code group}, so this directory has not founded it. */
-    public boolean hasJoined(long group) {
+    /** Whether a leader has moved {@code group} to this disk, or has repaired it here. */
+    public boolean hasMovedHere(long group) {
         return !get(group).own().equals(EntryId.ZERO);
     }
 
