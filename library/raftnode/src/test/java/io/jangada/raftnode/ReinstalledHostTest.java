@@ -101,7 +101,7 @@ class ReinstalledHostTest {
         assertThat(isLeftBehind()).isTrue();
     }
 
-    /** The group begins again, and moves to host 1. Member 3 has the true log, but has not started it. With many groups, host 1 asks it about none. */
+    /** The group begins again, and moves to host 1. Member 3 has the true log, but has not started it. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void movedGroupIsStrayIfTheStrangerRemembersTheLostDiskInIt(boolean hasManyGroups)
