@@ -3,10 +3,15 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.state.BindingsFile;
+import io.jangada.wal.disk.DiskCall;
+import io.jangada.wal.disk.DiskError;
+import io.jangada.wal.disk.DiskFault;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +63,23 @@ class ReinstalledHostTest {
         hosts.crash(3);
         hosts.write(2, 1, "with its acknowledgement");
         hosts.awaitLines(1, 1, "true", "with its acknowledgement");
+    }
+
+    @Test
+    void recordOfAMoveKeepsNoGroupOnAFullDisk() throws IOException {
+        open(2, 3, 4);
+        hosts.begin(1, 2, 3, 4);
+        hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
+        hosts.done(hosts.lead(2, 1).membership().move(4, Hosts.member(1), Cluster.LONG));
+        hosts.pause();
+        cluster.disk(1).faults((call, path) -> Optional
+                .of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.A_PART))
+                .filter(ignored -> call == DiskCall.WRITE
+                        && path.toString().contains(BindingsFile.NAME)));
+
+        hosts.destroy(1, 1);
+
+        assertThat(hosts.host(1).groups()).extracting(HostedGroup::group).containsExactly(2L);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
+import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -108,7 +109,16 @@ public final class BindingsFile {
     /** Drops the bindings of a destroyed group, durably. Blocks if it had some. */
     public void delete(long group) throws IOException {
         tables.remove(group);
-        save(group);
+        try {
+            save(group);
+        } catch (DiskFullException noRoom) {
+            // An operator destroys groups to get room. The record of a move binds nobody, so it may wait for the next save.
+            Table left = saved.getOrDefault(group, Table.EMPTY);
+            if (left.own().index() != 0 || !left.byMember().isEmpty()
+                    || left.doubt() != Doubt.NONE) {
+                throw noRoom;
+            }
+        }
     }
 
     /** Makes the table of {@code group} durable. Blocks if it has changed. Each attempt writes a new file, so none repeats a failed fsync. */
