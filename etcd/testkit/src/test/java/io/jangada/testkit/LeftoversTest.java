@@ -81,13 +81,14 @@ class LeftoversTest {
     }
 
     /** Twice in a row: a look misses a thread that an ending thread starts at that moment. */
-    private static void await(BooleanSupplier reached) {
+    private static boolean await(BooleanSupplier reached) {
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
         int inARow = 0;
         while (inARow < 2 && System.nanoTime() - endNanos < 0) {
             inARow = reached.getAsBoolean() ? inARow + 1 : 0;
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
+        return inARow == 2;
     }
 
     private static void startAndStop(int members) throws Exception {
@@ -152,7 +153,8 @@ class LeftoversTest {
             }
             assertThat(traces.thrown).isEmpty();
         }
-        await(() -> threadsBeside(threads).isEmpty()); // Netty may still be closing an earlier test's cluster.
-        assertThat(threadsBeside(threads)).isEmpty();
+        // Netty may still be closing an earlier test's cluster, and start a thread for that at any moment.
+        assertThat(await(() -> threadsBeside(threads).isEmpty()))
+                .as(() -> "the end of " + threadsBeside(threads)).isTrue();
     }
 }
