@@ -10,7 +10,7 @@ The guards. Without any one of them TLC finds a stray log that a true member cou
   narrow    It does so only if that stranger runs the group. A reinstalled host has a true log, and meets former peers from other groups.
   promise   A stranger that remembers the lost disk's promises in the group counts too. Its state machine may still be opening.
   unmet     It also does so if the group has a voter that it has never met. That voter may have the true log.
-  founder   It also does so unless the group has moved to it. A program may found and grow a group again, on wrong directories.
+  founder   It also does so unless the group was moved to it. A program may found and grow a group again, on wrong directories.
   wait      It records no new peer that names a run which it lacks. It would seem to have met that peer.
   disown    It marks its log if a peer follows a run that the peer never had.
 
