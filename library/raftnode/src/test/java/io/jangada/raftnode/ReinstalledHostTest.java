@@ -3,6 +3,11 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeTransition;
+import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskError;
@@ -153,6 +158,28 @@ class ReinstalledHostTest {
         hosts.wipe(1);
         open(2, 3);
         growFromSecondHost(1, 3);
+
+        proveLoss();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    @Test
+    void jointChangeThatOnlyAddsVotersIsNoMove() throws IOException {
+        hosts.wipe(1);
+        open(2, 3);
+        growFromSecondHost();
+        for (long id : List.of(1L, 3L)) {
+            hosts.start(id, Hosts.config(1, GroupStart.JOIN, id));
+            hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(id)));
+        }
+        hosts.pause();
+        cluster.result(hosts.node(2, 1).changeMembership(
+                new ConfChange.V2(ConfChangeTransition.AUTO,
+                        List.of(new ConfChangeSingle(ConfChangeType.ADD_NODE, 1),
+                                new ConfChangeSingle(ConfChangeType.ADD_NODE, 3)),
+                        Bytes.EMPTY)));
+        hosts.awaitVote(1, 1);
 
         proveLoss();
 

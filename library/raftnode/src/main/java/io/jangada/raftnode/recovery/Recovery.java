@@ -88,9 +88,7 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
 
     /** Called once {@code change}, of the entry {@code id}, is in force. The bindings already have it. */
     public void changed(EntryId id, ConfChange change) {
-        // Only a move promotes a member together with another change.
-        if (change.changes().size() > 1 && change.changes()
-                .contains(new ConfChangeSingle(ConfChangeType.ADD_NODE, group.memberId()))) {
+        if (movesGroupHere(change)) {
             bindings.movedHere(id);
         }
         rejoin.changed(id, change);
@@ -98,6 +96,14 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
         if (!bindings.isSaved()) { // Now, since a snapshot cannot wait for free space.
             saveBindings();
         }
+    }
+
+    /* This member takes the vote of another. A joint change that only adds members is no move. */
+    private boolean movesGroupHere(ConfChange change) {
+        var conf = status().confState();
+        return change.changes()
+                .contains(new ConfChangeSingle(ConfChangeType.ADD_NODE, group.memberId()))
+                && !conf.voters().containsAll(conf.votersOutgoing());
     }
 
     /** Lets this leader hear a refusal by {@link FirstEntries}. The core ignores one for an index that the peer has acknowledged before. */
