@@ -13,11 +13,13 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.mvcc.ReadView;
 import io.jangada.network.Network;
+import io.jangada.network.PeerAddress;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
@@ -28,6 +30,7 @@ import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.server.apply.ApplyResult;
+import io.jangada.simulation.internal.kit.AddressedNetwork;
 import io.jangada.simulation.internal.kit.LogLimits;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.kit.Testbed;
@@ -82,6 +85,48 @@ class MemberScenariosTest {
         peers.checkAddresses();
 
         assertThat(book.member(1)).isEqualTo(Testbed.member(1));
+    }
+
+    /**
+     * A host joins with only its own address, and crashes after it has saved its first snapshot, but not yet the addresses in it. After the
+     * restart, the leader is a member without an address. The host must try the address that the leader claims, or it could never respond.
+     */
+    @Test
+    void memberWithoutAnAddressIsSoughtWhereItClaimsToListen() {
+        Testbed bed = new Testbed(1, "addresses", new Trace(() -> 0));
+        AddressedNetwork network = bed.network(4);
+        Peers peers = peersOfJoiner(bed, network);
+
+        peers.admit(Testbed.member(1));
+        peers.tick();
+        peers.tick();
+
+        assertThat(network.addressesOf(1)).isEqualTo(Testbed.member(1).addresses());
+    }
+
+    /** The application has given the network the address of a proxy, which is down at first. The member's claim must not replace it. */
+    @Test
+    void claimDoesNotReplaceAnAddressFromTheApplication() {
+        Testbed bed = new Testbed(1, "addresses", new Trace(() -> 0));
+        AddressedNetwork network = bed.network(4);
+        Peers peers = peersOfJoiner(bed, network);
+        Member proxy = Member.of(1, "proxy:1");
+        network.addPeer(new PeerAddress(1, proxy.addresses()));
+
+        peers.admit(Testbed.member(1));
+        peers.tick();
+        peers.tick();
+
+        assertThat(network.addressesOf(1)).isEqualTo(proxy.addresses());
+    }
+
+    private static Peers peersOfJoiner(Testbed bed, Network network) {
+        Peers peers = new Peers(4, network, new AddressBook(4, network,
+                AddressFile.ofHost(new MemoryDisk(), MemberFiles.DIRECTORY), Runnable::run),
+                bed.time.clock());
+        peers.configure(1, List.of(Testbed.member(4)));
+        peers.start(1, List.of(1L, 4L), ConfState.ofVoters(List.of(1L, 4L)));
+        return peers;
     }
 
     /**

@@ -283,11 +283,16 @@ public final class AddressBook {
     /** Records that the member is unreachable. */
     void doubt(long id) {
         Addresses known = members.get(id);
-        // Without an address here, the application itself tells the network where the member is.
-        if (known != null && !known.current.isEmpty()) {
+        if (known != null && (!known.current.isEmpty() || hasOnlyClaim(id, known))) {
             known.isInDoubt = true;
             dial(id, known);
         }
+    }
+
+    /* A crash can lose the addresses that a snapshot has brought. But the application may also tell the network where the member is. */
+    private boolean hasOnlyClaim(long id, Addresses known) {
+        return !known.claimed.isEmpty()
+                && network.stats().stream().noneMatch(peer -> peer.id() == id);
     }
 
     /** Lets the network connect to the member, as soon as the book has an address. */

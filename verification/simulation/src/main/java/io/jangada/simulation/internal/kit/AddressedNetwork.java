@@ -58,8 +58,13 @@ public final class AddressedNetwork implements Network {
         return left;
     }
 
+    /** The addresses that this network tries for {@code peer}. */
+    public List<HostPort> addressesOf(long peer) {
+        return addresses.getOrDefault(peer, List.of());
+    }
+
     private boolean finds(long peer) {
-        return addresses.getOrDefault(peer, List.of()).contains(realAddress.apply(peer));
+        return addressesOf(peer).contains(realAddress.apply(peer));
     }
 
     @Override
@@ -131,9 +136,13 @@ public final class AddressedNetwork implements Network {
                 executor);
     }
 
+    /** Lists the peers that have an address, as the TCP network does. It counts no traffic. */
     @Override
     public List<PeerStats> stats() {
-        return network.stats();
+        var unknown = new PeerStats.Connection(Optional.empty(), 0, "");
+        PeerStats.Traffic none = PeerStats.Traffic.NONE;
+        return addresses.keySet().stream()
+                .map(peer -> new PeerStats(peer, unknown, none, none, none, none, none)).toList();
     }
 
     @Override

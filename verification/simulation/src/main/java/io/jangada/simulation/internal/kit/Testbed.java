@@ -66,7 +66,7 @@ public final class Testbed {
                 .limits(GroupLimits.DEFAULT.withProposalBytesMax(COMMAND_BYTES_MAX));
     }
 
-    public Network network(long id) {
+    public AddressedNetwork network(long id) {
         return network(hub, id);
     }
 
