@@ -7,8 +7,8 @@ tell them apart. Some members then return to their true directories, and offer t
 
 The guards. Without any one of them TLC finds a stray log that a true member could repair, or a true log with a mark:
   stranger  A directory marks its log if a peer that it has never met proves its first loss.
-  narrow    It does so only if that stranger runs the group. A reinstalled host has a true log, and meets former peers from other groups.
-  promise   A stranger that remembers the lost disk's promises in the group counts too. Its state machine may still be opening.
+  narrow    It does so only if that stranger has the group. A reinstalled host has a true log, and meets former peers from other groups.
+  named     The stranger's proof itself names the groups that it stores. Its report about a group may come much later.
   unmet     It also does so if the group has a voter that it has never met. That voter may have the true log.
   founder   It also does so unless the group was moved to it. A program may found and grow a group again, on wrong directories.
   wait      It records no new peer that names a run which it lacks. It would seem to have met that peer.
@@ -32,12 +32,12 @@ CONSTANTS
     Reinstalled,  \* whether they have instead joined the true group, whose members never knew the old disks
     Guards
 
-ASSUME Guards \subseteq {"stranger", "narrow", "promise", "unmet", "founder", "wait", "disown"}
+ASSUME Guards \subseteq {"stranger", "narrow", "named", "unmet", "founder", "wait", "disown"}
 
 VARIABLES
     place,   \* where each host runs: "true" or "wrong"
     wrong,   \* the wrong directory of each late member
-    running, \* the hosts that run the group. A successor's host answers before its state machine has opened
+    running, \* the hosts that have reported the group. A successor's proof may come first
     isStray  \* history, which no member reads: whether the directory has entries of the other history
 
 vars == <<place, wrong, running, isStray>>
@@ -93,7 +93,7 @@ RecordLoss(m, p) ==
     LET isSuspect == "stranger" \in Guards /\ ~Copies /\ HasEntries(m) /\ Recorded(m) # {} /\ p \notin Recorded(m)
         isImplicated == \/ "narrow" \notin Guards
                         \/ p \in running
-                        \/ "promise" \in Guards /\ p \in Successors
+                        \/ "named" \in Guards /\ p \in Successors
                         \/ "founder" \in Guards /\ m \notin Joiners
                         \/ "unmet" \in Guards /\ ~(Members \ {m} \subseteq Recorded(m)) IN
     /\ NamesMissingRun(p, m) /\ ~Doubts(m, p)

@@ -94,13 +94,14 @@ class IntroductionsTest {
 
     static Bytes reply(Run known, boolean isAlive, long group) {
         return new RecoveryAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
-                Set.of(), Map.of(), Map.of(), Run.NONE).encode();
+                Set.of(), Map.of(), Map.of(), Run.NONE, GroupSet.ANY).encode();
     }
 
     /** The answer of a peer that has founded {@code group} with these voters. */
     static Bytes foundersReply(long group, Set<Long> voters) {
         return new RecoveryAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(), Set.of(),
-                Map.of(group, new Electorate(1, voters)), Map.of(), Run.NONE).encode();
+                Map.of(group, new Electorate(1, voters)), Map.of(), Run.NONE, GroupSet.ANY)
+                .encode();
     }
 
     private RecoveryAnswer ask(Run self, Run follows) {
@@ -154,8 +155,11 @@ class IntroductionsTest {
         run(Duration.ofSeconds(1));
         assertThat(cluster.node(1).status().votes()).isFalse();
 
-        Bytes noBindings = Bytes.wrap(new byte[Integer.BYTES]);
-        two.sendNote(1, answer.concat(noBindings).concat(Bytes.utf8("a field of a later version")));
+        // No bindings, no run of the sender, and no used groups.
+        Bytes knownFields = Bytes
+                .wrap(new byte[Integer.BYTES + 2 * Long.BYTES + 1 + Integer.BYTES]);
+        two.sendNote(1,
+                answer.concat(knownFields).concat(Bytes.utf8("a field of a later version")));
         run(Duration.ofSeconds(1));
         assertThat(cluster.node(1).status().votes()).isTrue();
     }
@@ -382,7 +386,7 @@ class IntroductionsTest {
 
         assertThat(listener.messages)
                 .contains(new RecoveryAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of(),
-                        Map.of(), one));
+                        Map.of(), one, GroupSet.of(Set.of(1L))));
     }
 
     @Test

@@ -87,8 +87,9 @@ class ReinstalledHostTest {
         assertThat(hosts.host(1).groups()).extracting(HostedGroup::group).containsExactly(2L);
     }
 
+    /** A stray leader could as well have added a member of the true group as a learner. */
     @Test
-    void strangerMayJoinTheGroup() throws IOException {
+    void movedGroupIsStrayIfTheStrangerIsItsLearner() throws IOException {
         hosts.crash(1);
         open(2, 3, 4);
         hosts.begin(1, 2, 3, 4);
@@ -104,9 +105,9 @@ class ReinstalledHostTest {
         hosts.pause();
 
         cluster.loses = parcel -> false;
+        hosts.pause();
 
-        hosts.awaitVote(1, 1);
-        assertThat(hosts.node(2, 1).running().recovery().bindings().of(1).logId()).isPositive();
+        assertThat(isLeftBehind()).isTrue();
     }
 
     /** Member 4 has the true log. It would prove nothing later, because the loss is on record by then. */
@@ -147,6 +148,30 @@ class ReinstalledHostTest {
         }
 
         open(3);
+        hosts.pause();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    /** The stranger has joined the true group while host 1 was down, so it remembers no promise there. It has not started the group yet. */
+    @Test
+    void movedGroupIsStrayIfTheStrangerOnlyStoresIt() throws IOException {
+        open(2, 3);
+        growFromSecondHost(1, 3);
+        hosts.crash(1);
+        open(OUTSIDER);
+        hosts.start(OUTSIDER, Hosts.config(1, GroupStart.JOIN, OUTSIDER));
+        hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(OUTSIDER)));
+        hosts.pause();
+        List.of(2L, 3L, OUTSIDER).forEach(hosts::crash);
+        cluster.disks.keySet().removeAll(List.of(1L, 2L));
+        open(1, 2, 4);
+        growFromSecondHost(4);
+        hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
+        hosts.done(hosts.node(2, 1).membership().move(4, Hosts.member(1), Cluster.LONG));
+
+        open(OUTSIDER);
+        hosts.start(OUTSIDER, Hosts.config(2, GroupStart.NEW, 1, OUTSIDER));
         hosts.pause();
 
         assertThat(isLeftBehind()).isTrue();

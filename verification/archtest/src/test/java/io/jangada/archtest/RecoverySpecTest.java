@@ -303,7 +303,7 @@ class RecoverySpecTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             narrow;  Late = {a}, Reinstalled = TRUE;                  NoTrueLogIsMarked
-            promise; Members = {a,b}, Successors = {d}, Outsiders = {}; NoStrayLogIsContinued
+            named;   Members = {a,b}, Successors = {d}, Outsiders = {}; NoStrayLogIsContinued
             founder; Late = {a,b,c}, Joiners = {}, Successors = {d};  NoStrayLogIsContinued
             """)
     void strangerMarksNeitherTooManyLogsNorTooFew(String guard, String constants, String broken)

@@ -189,7 +189,8 @@ public final class LossCheck {
         Map<Long, EntryId> none = new HashMap<>(answer.promises());
         none.replaceAll((group, promise) -> EntryId.ZERO);
         return new RecoveryAnswer(answer.known(), answer.isAlive(), none, answer.voterIn(),
-                answer.strangerIn(), answer.electorates(), answer.bindings(), answer.sender());
+                answer.strangerIn(), answer.electorates(), answer.bindings(), answer.sender(),
+                answer.usedGroups());
     }
 
     private <T> void forEach(Map<Long, T> byGroup, BiConsumer<Recovery, T> action) {
@@ -243,18 +244,10 @@ public final class LossCheck {
         StrayLogs strays = ledger.strays();
         // At once: a leader that never met this member may begin the repair.
         boolean areMarked = !witnesses.isLoneStranger(peer) || !strays.mayHaveBegunAgain(run)
-                || strays.markAfterProof(id -> hasOwnEntries(peer, id) || Generations
-                        .isPastStart(answer.promises().getOrDefault(id, EntryId.ZERO)));
+                || strays.markAfterProof(answer.usedGroups()::mayContain);
         if (areMarked && isRecorded && !file.isFull() && spared.mark()) {
             record(run, started);
         }
-    }
-
-    /* A peer that is only joining the group has no entries, or has them from this member's own leader. */
-    private boolean hasOwnEntries(long peer, long id) {
-        Recovery group = groups.get(id);
-        return Generations.isPastStart(ledger.lastReport(peer, id).durable())
-                && (group == null || !group.status().confState().learners().contains(peer));
     }
 
     /* Returns false if the group cannot tell yet whether it has lost data. */

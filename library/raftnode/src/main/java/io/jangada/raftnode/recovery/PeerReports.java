@@ -202,9 +202,9 @@ final class PeerReports {
         return promises.getOrDefault(group, EntryId.ZERO);
     }
 
-    /** The promises of earlier runs, sorted by group. */
-    synchronized Map<Long, EntryId> promises() {
-        return new TreeMap<>(promises);
+    /** The groups in which earlier runs have made promises. */
+    synchronized Set<Long> promisedGroups() {
+        return Set.copyOf(promises.keySet());
     }
 
     synchronized List<EntryId> positions(long group) {

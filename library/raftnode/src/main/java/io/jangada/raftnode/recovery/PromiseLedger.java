@@ -224,7 +224,7 @@ public final class PromiseLedger {
 
     private RecoveryAnswer askAgain() {
         return new RecoveryAnswer(Run.NONE, false, Map.of(), Set.of(), Set.of(), Map.of(), Map.of(),
-                file.saved().run());
+                file.saved().run(), GroupSet.ANY);
     }
 
     private Run recorded(long peer) {
@@ -288,7 +288,9 @@ public final class PromiseLedger {
         Set<Long> strangerIn = new HashSet<>();
         Map<Long, Electorate> electorates = new HashMap<>();
         Map<Long, Binding> bindings = missedBindings(peer, report);
+        GroupSet usedGroups = bindings.isEmpty() ? usedGroups(peer, report) : GroupSet.ANY;
         int roomBytes = RecoveryAnswer.ELECTORATES_BYTES_MAX
+                - usedGroups.named().size() * Long.BYTES
                 - bindings.size() * (Long.BYTES + Binding.BYTES);
         for (long id : new TreeSet<>(report.asks().named())) {
             Recovery group = groups.get(id);
@@ -310,14 +312,19 @@ public final class PromiseLedger {
             promises.put(id, group != null && group.isOutdated(promise) ? EntryId.ZERO : promise);
         }
         Run known = recorded(peer);
-        if (!isAcceptable(peer, report) && !known.sharesDirectory(report.run())) {
-            // The peer is about to judge its logs (StrayLogs). No report names the groups that have not started here yet.
-            Maps.first(of(peer).promises(), GroupSet.COUNT_MAX - promises.size())
-                    .forEach(promises::putIfAbsent);
-        }
         boolean isAlive = !known.equals(report.run()) && alive(peer).equals(Optional.of(known));
         reply.accept(new RecoveryAnswer(known, isAlive, promises, voterIn(peer, report), strangerIn,
-                electorates, bindings, file.saved().run()));
+                electorates, bindings, file.saved().run(), usedGroups));
+    }
+
+    /* A peer on another directory is about to judge its logs (StrayLogs). A report may come later, or omit a group that has not started. */
+    private GroupSet usedGroups(long peer, Report report) {
+        if (isAcceptable(peer, report) || recorded(peer).sharesDirectory(report.run())) {
+            return GroupSet.ANY;
+        }
+        Set<Long> used = new HashSet<>(of(peer).promisedGroups());
+        strays.stored().get().forEach(log -> used.add(log.group()));
+        return GroupSet.of(used);
     }
 
     /* A replaced log gets no entries, and the snapshot of an earlier release has no bindings. */

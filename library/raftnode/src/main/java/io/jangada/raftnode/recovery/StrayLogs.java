@@ -62,7 +62,7 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
      * Marks the logs with a loss and with entries that a stranger's proof concerns. A program may found and grow a group again on empty
      * directories, which then all meet. Unmarked, they would repair each other, and overwrite the true volumes.
      *
-     * @param strangerHas tests whether the stranger has its own entries of a group, or remembers the lost disk in it
+     * @param strangerHas tests whether the stranger may have a group, or remember the lost disk in it
      * @return whether the marks are durable
      */
     boolean markAfterProof(LongPredicate strangerHas) {

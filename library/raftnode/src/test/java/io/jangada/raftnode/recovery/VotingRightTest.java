@@ -12,6 +12,7 @@ import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Electorate;
+import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.state.Bindings;
@@ -56,12 +57,12 @@ class VotingRightTest {
 
     private static RecoveryAnswer answer(EntryId promise) {
         return new RecoveryAnswer(Run.NONE, false, Map.of(GROUP, promise), Set.of(), Set.of(),
-                Map.of(), Map.of(), Run.NONE);
+                Map.of(), Map.of(), Run.NONE, GroupSet.ANY);
     }
 
     private static RecoveryAnswer answer(Electorate voters) {
         return new RecoveryAnswer(Run.NONE, false, Map.of(GROUP, EntryId.ZERO), Set.of(), Set.of(),
-                Map.of(GROUP, voters), Map.of(), Run.NONE);
+                Map.of(GROUP, voters), Map.of(), Run.NONE, GroupSet.ANY);
     }
 
     private static Member member(long id) {

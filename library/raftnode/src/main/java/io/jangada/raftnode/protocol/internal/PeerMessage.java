@@ -196,13 +196,15 @@ public sealed interface PeerMessage {
      * @param electorates by group, the voters, if they may have changed after the receiver's commit index, or its log has no entries
      * @param bindings by group, the receiver's binding, if its report shows that it lacks that; since version 6
      * @param sender the sender's current run; {@link Run#NONE} before version 6
+     * @param usedGroups the groups that the sender stores, or in which it remembers the receiver's promises. It lists them only if it proves
+     *     the loss of another directory; otherwise, and before version 7, they may be {@linkplain GroupSet#ANY any}
      */
     record RecoveryAnswer(Run known, boolean isAlive, Map<Long, EntryId> promises,
             Set<Long> voterIn,
             Set<Long> strangerIn, Map<Long, Electorate> electorates,
-            Map<Long, Binding> bindings, Run sender) implements PeerMessage {
+            Map<Long, Binding> bindings, Run sender, GroupSet usedGroups) implements PeerMessage {
 
-        /** The room for bindings and electorates in one answer. The receiver asks again about the groups that did not fit. */
+        /** The room for bindings, used groups and electorates in one answer. The receiver asks again about the groups that did not fit. */
         public static final int ELECTORATES_BYTES_MAX = 24 << 10;
         private static final int VOTERS_MAX = 1_000;
 
@@ -225,6 +227,9 @@ public sealed interface PeerMessage {
             if (!bindings.isEmpty() || !sender.equals(Run.NONE)) {
                 out.map(bindings, one -> one.write(out));
                 sender.write(out);
+                if (!usedGroups.equals(GroupSet.ANY)) {
+                    usedGroups.write(out);
+                }
             }
         }
 
@@ -238,7 +243,8 @@ public sealed interface PeerMessage {
                     () -> new Electorate(in.int64(), in.set(VOTERS_MAX, in::int64)));
             return new RecoveryAnswer(known, isAlive, promises, voterIn, strangerIn, electorates,
                     in.hasMore() ? in.map(GroupSet.COUNT_MAX, () -> Binding.read(in)) : Map.of(),
-                    in.hasMore() ? Run.read(in) : Run.NONE);
+                    in.hasMore() ? Run.read(in) : Run.NONE,
+                    in.hasMore() ? GroupSet.read(in) : GroupSet.ANY);
         }
     }
 

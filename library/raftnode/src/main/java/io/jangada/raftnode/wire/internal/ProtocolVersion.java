@@ -17,10 +17,12 @@ public enum ProtocolVersion {
     /** Release 1b93f9d3. */
     V5,
     /** Release b4736f4c. */
-    V6;
+    V6,
+    /** The release after b4736f4c. */
+    V7;
 
     /** The version of this release. */
-    public static final ProtocolVersion CURRENT = V6;
+    public static final ProtocolVersion CURRENT = V7;
 
     /** The version's number on the wire. */
     public int number() {

@@ -55,7 +55,7 @@ class PeerMessageTest {
             new HostPort("peer.example", 1));
     private static final RecoveryAnswer RECOVERY_ANSWER = new RecoveryAnswer(new Run(3, 9), true,
             Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
-            Map.of(1L, new Electorate(9, Set.of(1L, 4L))), Map.of(), Run.NONE);
+            Map.of(1L, new Electorate(9, Set.of(1L, 4L))), Map.of(), Run.NONE, GroupSet.ANY);
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     private static final Set<Integer> RETIRED_AFTER_V1 = Set.of(3, 4, 5);
     private static final Report BOUND = new Report(REPORT.run(), REPORT.follows(), REPORT.known(),
@@ -73,7 +73,8 @@ class PeerMessageTest {
             new RecoveryAnswer(new Run(3, 9), true, RECOVERY_ANSWER.promises(), Set.of(1L),
                     Set.of(2L),
                     RECOVERY_ANSWER.electorates(),
-                    Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)), new Run(4, -2)),
+                    Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)), new Run(4, -2),
+                    GroupSet.of(Set.of(5L))),
             refused(RefusalReason.NO_LEADER), new PeerMessage.Removed(-7, 9),
             new PeerMessage.LeaderOffer(9, 582, 2, true, Map.of(4L, -1, 7L, 3)),
             new PeerMessage.HistoryWanted(-5, 7, 2, List.of(4L, 3L)),
@@ -163,7 +164,7 @@ class PeerMessageTest {
         samples.put("reportPage", new ReportPage(9, 2, true, BOUND, Set.of(-1L)));
         samples.put("recoveryAnswer", new RecoveryAnswer(new Run(3, 9), true, Map.of(), Set.of(),
                 Set.of(), Map.of(), Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)),
-                new Run(4, -2)));
+                new Run(4, -2), GroupSet.ANY));
         samples.put("historyWanted", new PeerMessage.HistoryWanted(-5, 7, 2, List.of(4L, 3L)));
         samples.put("declaredNew",
                 new PeerMessage.DeclaredNew(-5, 7, new EntryId(1, 2), new Run(3, -9)));
@@ -181,7 +182,7 @@ class PeerMessageTest {
         RecoveryAnswer old = RECOVERY_ANSWER;
         assertEncoding(
                 new RecoveryAnswer(old.known(), old.isAlive(), old.promises(), old.voterIn(),
-                        old.strangerIn(), old.electorates(), Map.of(), new Run(4, 2)),
+                        old.strangerIn(), old.electorates(), Map.of(), new Run(4, 2), GroupSet.ANY),
                 sample(V4, "recoveryAnswer")
                         .concat(hex("00000000" + "0000000000000004" + "0000000000000002")));
     }
@@ -361,7 +362,7 @@ class PeerMessageTest {
                         Set.copyOf(numbers(512)), all, // A member reports at most so many losses.
                         byGroup(RecoveryAnswer.ELECTORATES_BYTES_MAX / electorateBytes,
                                 new Electorate(1, Set.of(1L))),
-                        Map.of(), new Run(4, -2))));
+                        Map.of(), new Run(4, -2), GroupSet.ANY)));
     }
 
     @Test
