@@ -11,7 +11,9 @@ import io.jangada.api.internal.BackupSource;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.reader.Continuity;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.Tail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +56,7 @@ class BackupLimitsIT extends BackupScenario {
                 BackupSource.getDefaultInstance());
         try (Appender appender = new Appender(site.job(), START)) {
             Side side = member.side();
-            appender.follow(side, Set::of);
+            appender.follow(side, Set::of, new Continuity(Tail.of(appender.tip())));
             appender.add(half, side);
             assertThat(appender.isFull()).isFalse();
             appender.add(half, side);
@@ -69,7 +71,7 @@ class BackupLimitsIT extends BackupScenario {
         long sinceMillis = site.clock.millis();
         try (Appender appender = new Appender(site.job(), START)) {
             Side side = member.side();
-            appender.follow(side, Set::of);
+            appender.follow(side, Set::of, new Continuity(Tail.of(appender.tip())));
             site.clock.step(Duration.ofSeconds(6));
             appender.add(Round.unobserved(source.put("a").revision(), sinceMillis,
                     BackupSource.getDefaultInstance()), side);

@@ -14,10 +14,13 @@ import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Retries;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.restore.Moment;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
+import io.jangada.server.internal.lifecycle.restore.ForcedCluster;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -59,10 +62,64 @@ class BackupOfThreeMembersIT {
         }
     }
 
+    /* The operator takes a and b for lost, and forces a new cluster on c. Later the operator keeps c. */
+    @Test
+    void eachHalfOfASplitBrainGetsItsOwnChain(@TempDir Path folder) throws Exception {
+        List<MemberUrls> all = List.of(MemberUrls.free("a"), MemberUrls.free("b"),
+                MemberUrls.free("c"));
+        MemberUrls c = all.getLast();
+        MemberUrls forced = new MemberUrls(c.name(), c.clientUrl(), c.peerUrl(),
+                MemberUrls.free("unreachable").peerUrl());
+        try (EtcdClient old = new EtcdClient(List.of(all.getFirst().endpoint()), 60_000);
+                EtcdClient kept = new EtcdClient(List.of(c.endpoint()), 60_000);
+                BackupSite site = new BackupSite(folder)) {
+            for (MemberUrls member : all) {
+                start(member, all, folder);
+            }
+            put(old, site, "before");
+            put(kept, site, "before");
+            Objects.requireNonNull(servers.remove(c)).close();
+            site.schedule(BackupSite.LAG, BackupSite.NEVER);
+            site.start(all.stream().map(MemberUrls::endpoint).toList(), Fault.NONE);
+            site.settle(put(old, site, "discarded"), site::running);
+            ForcedCluster.begin(config(forced, all, folder));
+            start(forced, all, folder);
+            for (int i = 0; i < 5; i++) {
+                put(kept, site, "kept");
+            }
+            site.awaitLine("warning: ignoring " + c.endpoint());
+            site.settle(put(old, site, "discarded"), site::running);
+
+            all.subList(0, 2).forEach(one -> Objects.requireNonNull(servers.remove(one)).close());
+            long chain = site.settle(put(kept, site, "kept"), site::running).getChain();
+
+            assertThat(site.restore(new Moment.Latest(), 1).state().keys())
+                    .containsOnlyKeys("before", "discarded");
+            assertThat(site.restore(new Moment.Latest(), chain).state().keys())
+                    .containsOnlyKeys("before", "kept");
+        } finally {
+            servers.values().forEach(EtcdServer::close);
+        }
+    }
+
+    private static Side put(EtcdClient client, BackupSite site, String key) {
+        Side side = new Side("cluster", client, System::nanoTime);
+        new Retries(site::note).run(Polling.PATIENCE, () -> {
+            side.connect();
+            KVGrpc.newBlockingStub(side.channel())
+                    .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+        });
+        return side;
+    }
+
     private void start(MemberUrls member, List<MemberUrls> all, Path folder) throws Exception {
+        servers.put(member, EtcdServer.start(config(member, all, folder)));
+    }
+
+    private static ServerConfig config(MemberUrls member, List<MemberUrls> all, Path folder)
+            throws Exception {
         List<String> flags = member.flags(folder.resolve(member.name()), all);
-        servers.put(member, EtcdServer
-                .start(ServerFlags.config(FlagValues.of(FlagArguments.parse(flags), Map.of()))));
+        return ServerFlags.config(FlagValues.of(FlagArguments.parse(flags), Map.of()));
     }
 
     private void writeAndAwaitAllRuns(Side cluster, BackupSite site, RunningBackup command) {

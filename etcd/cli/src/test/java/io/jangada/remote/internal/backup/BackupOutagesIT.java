@@ -9,6 +9,7 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.time.Duration;
@@ -127,7 +128,7 @@ class BackupOutagesIT extends BackupScenario {
         site.await("a free name for the next segment",
                 () -> assertDoesNotThrow(site::names).getFirst().number() > asleep.next().number());
         site.stopAll();
-        Upkeep.Connection connection = new Upkeep.Connection(member.side());
+        Connection connection = new Connection(site.job(), member.side(), Tail.of(asleep.header()));
         try (Upkeep upkeep = new Upkeep(site.job())) {
             upkeep.maybeRun(asleep, () -> Optional.of(Map.of()), connection);
             site.await("the check", connection::isOvertaken);

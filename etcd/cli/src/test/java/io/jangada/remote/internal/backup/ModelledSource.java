@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Sends requests to a member, and computes their effects by itself. No lease expires during a test. For one thread. */
 final class ModelledSource {
@@ -35,11 +36,16 @@ final class ModelledSource {
     private Channel channel;
     private long revision = 1;
     private long compactRevision;
-    private int valueCount;
+    private final AtomicInteger valueCount;
 
     /** The member must have no keys and leases yet. */
     ModelledSource(OneMember member) {
+        this(member, new AtomicInteger());
+    }
+
+    private ModelledSource(OneMember member, AtomicInteger valueCount) {
         this.member = member;
+        this.valueCount = valueCount;
         channel = member.asRoot();
         users.addAll(member.side().userNames());
     }
@@ -64,7 +70,7 @@ final class ModelledSource {
         }
         revision += hasChanged ? 1 : 0;
         for (String key : putKeys) {
-            ByteString value = ByteString.copyFromUtf8("v" + valueCount++);
+            ByteString value = ByteString.copyFromUtf8("v" + valueCount.getAndIncrement());
             store(key, value, lease);
             txn.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8(key))
                     .setValue(value)
@@ -135,9 +141,35 @@ final class ModelledSource {
     /** Restores the member from {@code file}, and checks that it then serves {@code content}. etcd 3.4 cannot bump. */
     void restore(Path file, SourceState content, long bump) throws IOException {
         member.restore(file, bump);
+        expect(content, member.side().isEtcd34() ? 0 : bump, 0);
+    }
+
+    /** A copy of the member's data directory, and its content. */
+    record Disk(Path directory, SourceState content, long compactRevision) {}
+
+    /** Restarts the member to copy its disk. */
+    Disk copyDisk() throws IOException {
+        Disk disk = new Disk(member.copyDisk(), state(), compactRevision);
         channel = member.asRoot();
-        revision = content.revision() + (member.side().isEtcd34() ? 0 : bump);
-        compactRevision = 0;
+        return disk;
+    }
+
+    void startOn(Disk disk) throws IOException {
+        member.startOn(disk.directory());
+        expect(disk.content(), 0, disk.compactRevision());
+    }
+
+    /** The model of {@code twin}, which runs on {@code disk}. */
+    ModelledSource ofTwin(OneMember twin, Disk disk) {
+        ModelledSource model = new ModelledSource(twin, valueCount);
+        model.expect(disk.content(), 0, disk.compactRevision());
+        return model;
+    }
+
+    private void expect(SourceState content, long bump, long compacted) {
+        channel = member.asRoot();
+        revision = content.revision() + bump;
+        compactRevision = compacted;
         keys.clear();
         keys.putAll(content.keys());
         leases.clear();

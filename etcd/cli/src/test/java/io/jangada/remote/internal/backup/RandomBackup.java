@@ -8,6 +8,7 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.migrate.Route;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
@@ -30,10 +31,11 @@ final class RandomBackup {
     private static final Duration OTHER_KEEP = Duration.ofMillis(200);
 
     private enum Harm {
-        KILL, STOP, SECOND_COMMAND, FULL, CUT_OFF, LOST_ANSWERS, DAMAGE, REMOVAL, CLOCK_FORWARD, CLOCK_BACK, RESTART, RESTORE, SECOND_COMMAND_WITH_OTHER_FLAGS, DRILL, OLD_FILES_DELETED, OLD_FILES_ARCHIVED, NO_DELETIONS, CUT_DOWNLOADS, QUIET_RESTART, IDLE, UNDO
+        KILL, STOP, SECOND_COMMAND, FULL, CUT_OFF, LOST_ANSWERS, DAMAGE, REMOVAL, CLOCK_FORWARD, CLOCK_BACK, RESTART, RESTORE, SECOND_COMMAND_WITH_OTHER_FLAGS, DRILL, OLD_FILES_DELETED, OLD_FILES_ARCHIVED, NO_DELETIONS, CUT_DOWNLOADS, QUIET_RESTART, IDLE, UNDO, ROLLBACK, SPLIT_BRAIN
     }
 
     private final OneMember member;
+    private final List<String> endpoints;
     private final ModelledSource source;
     private final BackupSite site;
     private final SplittableRandom random;
@@ -44,11 +46,12 @@ final class RandomBackup {
     private final Duration keep;
     private final List<Harm> harms;
 
-    RandomBackup(OneMember member, BackupSite site, SplittableRandom random) {
+    RandomBackup(OneMember member, Route route, BackupSite site, SplittableRandom random) {
         this.member = member;
+        endpoints = List.of(route.endpoint());
         this.site = site;
         this.random = random;
-        if (random.nextBoolean()) {
+        if (random.nextBoolean() && route.kind != Route.Kind.PROXY) {
             member.addUsers();
         }
         source = new ModelledSource(member);
@@ -68,7 +71,7 @@ final class RandomBackup {
     /** Returns a summary. */
     String run() throws IOException {
         history.add(source.state(), 0);
-        site.start(member);
+        site.start(endpoints, Fault.NONE);
         for (int phase = 0; phase < PHASES; phase++) {
             writes.sendSome();
             for (int count = random.nextInt(4); count > 0; count--) {
@@ -121,7 +124,7 @@ final class RandomBackup {
     /* Starts the command again after its exit, as systemd does. */
     private List<RunningBackup> supervised() {
         List<RunningBackup> running = site.running();
-        return running.isEmpty() ? List.of(site.start(member)) : running;
+        return running.isEmpty() ? List.of(site.start(endpoints, Fault.NONE)) : running;
     }
 
     private void inject(Harm harm) throws IOException {
@@ -131,7 +134,7 @@ final class RandomBackup {
             case STOP -> site.stopAll();
             case SECOND_COMMAND -> {
                 supervised().stream().skip(1).forEach(RunningBackup::close);
-                site.start(member);
+                site.start(endpoints, Fault.NONE);
             }
             case FULL -> breakDestination(Fault.FULL);
             case CUT_OFF -> breakDestination(Fault.CUT_OFF);
@@ -160,6 +163,8 @@ final class RandomBackup {
             case DRILL -> drill();
             case IDLE -> idle();
             case UNDO -> undo();
+            case ROLLBACK -> rollBack();
+            case SPLIT_BRAIN -> splitBrain();
         }
     }
 
@@ -196,7 +201,7 @@ final class RandomBackup {
         calmDown();
         RunningBackup first = supervised().getFirst();
         AtomicBoolean hasWritten = new AtomicBoolean();
-        site.start(List.of(member.endpoint()),
+        site.start(endpoints,
                 call -> hasWritten.compareAndSet(false, call.hasCreated("segment")), otherFlags());
         writeUntil("a second command",
                 () -> hasWritten.get() || site.hasNewestSaid("another command"));
@@ -251,7 +256,7 @@ final class RandomBackup {
     private void undo() throws IOException {
         for (int count = 0; count < 2; count++) {
             writes.sendSome();
-            new RandomUndo(member, site, writes, random).run(heal().getChain(),
+            new RandomUndo(endpoints.getFirst(), site, writes, random).run(heal().getChain(),
                     checks::isBackedUp);
         }
     }
@@ -323,6 +328,55 @@ final class RandomBackup {
         }
     }
 
+    /* The old disk keeps its origin and its log. On two routes, the commands see no restart. */
+    private void rollBack() throws IOException {
+        ModelledSource.Disk older = source.copyDisk();
+        writes.put("undone");
+        writes.sendSome();
+        long oldRevision = heal().getRevision();
+        if (random.nextBoolean()) {
+            site.stopAll();
+        }
+        long sentMillis = site.clock.millis();
+        source.startOn(older);
+        history.addRestored(source.state(), sentMillis);
+        do {
+            writes.put("again");
+        } while (source.state().revision() <= oldRevision && random.nextInt(20) > 0);
+    }
+
+    /* A command reaches both halves. It must record nothing of the second, unless the operator keeps that one. */
+    private void splitBrain() throws IOException {
+        calmDown();
+        site.stopAll();
+        ModelledSource.Disk shared = source.copyDisk();
+        try (OneMember twin = member.twin(shared.directory())) {
+            ModelledSource other = source.ofTwin(twin, shared);
+            RandomWrites otherWrites = new RandomWrites(other, new SourceHistory(), site.clock,
+                    random.split());
+            otherWrites.history().add(other.state(), site.clock.millis());
+            settle();
+            site.stopAll();
+            site.start(List.of(endpoints.getFirst(), twin.endpoint()), Fault.NONE);
+            for (RandomWrites half : List.of(writes, otherWrites)) {
+                half.put("split");
+                half.sendSome();
+            }
+            writeUntilSnapshot();
+            checkLatest();
+            if (random.nextBoolean()) {
+                site.note("  the operator keeps the other half");
+                history.continueWith(otherWrites.history());
+                member.stop();
+                checks.addReport(() -> site.settle(twin.side(), this::supervised), other.state());
+                checks.checkLatest();
+                site.stopAll();
+                source.startOn(other.copyDisk());
+            }
+            site.stopAll();
+        }
+    }
+
     /* Damage within a file stays unnoticed until the next snapshot makes that file unnecessary. */
     private void requireRecovery() throws IOException {
         writes.put("last");
@@ -341,9 +395,10 @@ final class RandomBackup {
         long chain = settle().getChain();
         try {
             return Optional.of(site.restore(new Moment.Latest(),
-                    site.linesWith("fault: RESTORE") + site.linesWith("fault: DRILL") > 0
-                            ? chain
-                            : 0));
+                    Stream.of(Harm.RESTORE, Harm.DRILL, Harm.ROLLBACK, Harm.SPLIT_BRAIN)
+                            .anyMatch(harm -> site.linesWith("fault: " + harm) > 0)
+                                    ? chain
+                                    : 0));
         } catch (CommandFailure refused) {
             site.files.progress().ifNews(List.of(refused.text()),
                     List.of(refused.text() + refused.details()));

@@ -7,7 +7,6 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.jangada.cli.client.TestClients;
 import io.jangada.remote.internal.client.EtcdClient;
-import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.reader.Range;
 import io.jangada.remote.internal.restore.Moment;
@@ -19,7 +18,7 @@ import java.util.StringJoiner;
 import java.util.function.LongPredicate;
 
 /** Undoes a random prefix to a recent revision, and compares the result with {@link UndoModel}. */
-record RandomUndo(OneMember member, BackupSite site, RandomWrites writes, SplittableRandom random) {
+record RandomUndo(String endpoint, BackupSite site, RandomWrites writes, SplittableRandom random) {
 
     private static final int STATES_BACK_MAX = 30;
 
@@ -69,7 +68,7 @@ record RandomUndo(OneMember member, BackupSite site, RandomWrites writes, Splitt
         StringJoiner output = new StringJoiner("\n");
         Range range = new Range(ByteString.copyFromUtf8(prefix + "!"),
                 ByteString.copyFromUtf8(prefix + "~"));
-        try (EtcdClient client = TestClients.as("root", member.endpoint())) {
+        try (EtcdClient client = TestClients.as("root", endpoint)) {
             return site.read(store -> {
                 Undo undo = new Undo(client, range, site.folder, store.progress(), output::add);
                 if (chain != 0) {

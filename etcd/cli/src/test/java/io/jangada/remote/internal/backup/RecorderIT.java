@@ -13,7 +13,9 @@ import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.reader.Continuity;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -302,7 +304,7 @@ class RecorderIT extends BackupScenario {
         }
         Side side = member.side();
         try (Appender appender = new Appender(writer.job, writer.recorder.last())) {
-            appender.follow(side, () -> Set.of(1L));
+            appender.follow(side, () -> Set.of(1L), new Continuity(Tail.of(appender.tip())));
             SourceState proved = source.put("a");
             appender.add(writer.observe(), side);
             for (int seam = 0; seam < Seams.COUNT_MAX; seam++) {
@@ -310,7 +312,7 @@ class RecorderIT extends BackupScenario {
                 appender.addSeam(foreign);
             }
             assertThat(appender.canFollowAgain()).isFalse();
-            appender.follow(side, () -> Set.of(2L));
+            appender.follow(side, () -> Set.of(2L), new Continuity(Tail.of(appender.tip())));
             source.put("b");
             appender.add(writer.observe(), side);
 

@@ -123,8 +123,17 @@ final class RestoreChecks {
                     refusal -> mayBeGone(report));
         }
         if (!hasHarmedFiles()) {
-            assertThat(site.verify()).as("the problems that verify finds").isEmpty();
+            assertThat(site.verify()).as("the problems that verify finds")
+                    .isSubsetOf(chainsWithoutSnapshot());
         }
+    }
+
+    /* The source can be restored again before a new chain has its first snapshot. No command has reported that chain as restorable. */
+    private List<String> chainsWithoutSnapshot() throws IOException {
+        return site.files.chains().stream().map(Chain::number)
+                .filter(chain -> reports.stream().noneMatch(one -> one.header.getChain() == chain)
+                        && site.linesWith(": " + FileName.folder(chain)) == 0)
+                .map(chain -> "chain " + chain + " cannot restore its latest moment").toList();
     }
 
     private boolean hasHarmedFiles() {
@@ -203,7 +212,7 @@ final class RestoreChecks {
     private boolean mayBeAmbiguous(Moment moment) {
         return site.linesWith("beginning chain") > 1
                 && (!(moment instanceof Moment.Latest) || hasHarmedFiles()
-                        || Stream.of("RESTORE", "RESTART", "DRILL")
+                        || Stream.of("RESTORE", "RESTART", "DRILL", "ROLLBACK", "SPLIT_BRAIN")
                                 .anyMatch(harm -> site.linesWith("fault: " + harm) > 0));
     }
 

@@ -35,6 +35,13 @@ final class SourceHistory {
         add(state, sentMillis);
     }
 
+    /** Goes on with all states of {@code other}, as after a restore. */
+    void continueWith(SourceHistory other) {
+        restoreIndex = states.size();
+        states.addAll(other.states);
+        madeMillis.addAll(other.madeMillis);
+    }
+
     /** The states since the last restore of the source, the oldest first. */
     List<SourceState> sinceRestore() {
         return List.copyOf(states.subList(restoreIndex, states.size()));

@@ -26,6 +26,10 @@ final class SteppedRecorder implements AutoCloseable {
 
     /** Continues chain 1 as a new command does. */
     SteppedRecorder(BackupSite site, OneMember member, Duration keep) throws IOException {
+        this(site, member.side(), keep);
+    }
+
+    SteppedRecorder(BackupSite site, Side side, Duration keep) throws IOException {
         var counted = new FaultyDestination(site.files.destination(), call -> {
             requestCount.addAndGet(call.isDone() ? 0 : 1);
             fault.at(call);
@@ -35,7 +39,7 @@ final class SteppedRecorder implements AutoCloseable {
                         Duration.ofHours(6), keep, site.job().settings().tempDir(),
                         site.clock),
                 new BackupStatus());
-        side = member.side();
+        this.side = side;
         upkeep = new Upkeep(job);
         recorder = new Recorder(job, side, upkeep, site.files.chain(1, 0).last().orElseThrow());
         recorder.yieldToLiveWriter();

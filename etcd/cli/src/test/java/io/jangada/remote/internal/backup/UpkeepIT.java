@@ -15,6 +15,7 @@ import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.destination.DirectoryDestination;
 import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.reader.Tail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,7 +161,8 @@ class UpkeepIT extends BackupScenario {
     private final class Command implements AutoCloseable {
         private final Job job;
         private final Upkeep upkeep;
-        private final Upkeep.Connection connection = new Upkeep.Connection(member.side());
+        private final Connection connection = new Connection(site.job(), member.side(),
+                Tail.unknownAt(member.side().revision()));
 
         Command(long keepHours, long acceptedLossMillis, Fault fault) {
             Destination counted = new FaultyDestination(new DirectoryDestination(site.dest),

@@ -31,6 +31,7 @@ final class MoveCommand implements AutoCloseable {
     private final String words;
     private final Path tempDir;
     private final List<String> lines = new CopyOnWriteArrayList<>();
+    private volatile String sourceEndpoint;
     private volatile @Nullable Thread background;
     private volatile Consumer<MoveCommand> beforeCall = ignored -> {};
     private volatile Duration patience = Polling.PATIENCE;
@@ -50,6 +51,13 @@ final class MoveCommand implements AutoCloseable {
         this.source = source;
         this.target = target;
         this.tempDir = tempDir;
+        sourceEndpoint = source.endpoint();
+    }
+
+    /** Sets the way to the source. */
+    MoveCommand through(Route route) {
+        sourceEndpoint = route.endpoint();
+        return this;
     }
 
     MoveCommand beforeCall(Consumer<MoveCommand> step) {
@@ -74,7 +82,7 @@ final class MoveCommand implements AutoCloseable {
             }
             return System.nanoTime();
         };
-        try (EtcdClient from = TestClients.as("root", source.endpoint());
+        try (EtcdClient from = TestClients.as("root", sourceEndpoint);
                 EtcdClient to = TestClients.as("root", target.endpoint())) {
             Move move = Move.of(new Side("source", from, clock), new Side("target", to, clock),
                     tempDir, new Progress(lines::add));

@@ -44,6 +44,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 public final class OneMember implements AutoCloseable {
     static final int REQUEST_BYTES_MAX = 32 << 10;
 
-    private static final String ETCD = System.getProperty("jangada.etcd", "etcd");
+    static final String ETCD = System.getProperty("jangada.etcd", "etcd");
 
     private final MemberUrls urls;
     private final EtcdClient root;
@@ -106,6 +107,43 @@ public final class OneMember implements AutoCloseable {
                 new MemberUrls(urls.name(), free.clientUrl(), urls.peerUrl(), free.peerUrl()));
         copy.startFrom(backUp(), bump);
         return copy;
+    }
+
+    /** Restarts the member, and returns a copy of its data directory from between. */
+    public Path copyDisk() throws IOException {
+        stop();
+        Path copy = Files.createTempDirectory(folder, "disk").resolve("data");
+        copyTree(data, copy);
+        start();
+        return copy;
+    }
+
+    /** Restarts the member on {@code disk}. Unlike a restore, this keeps the Raft log. */
+    public void startOn(Path disk) throws IOException {
+        stop();
+        if (Files.exists(data)) {
+            dropData();
+        }
+        copyTree(disk, data);
+        start();
+    }
+
+    /** Starts the other half of a split brain on other ports. It has the IDs of this member, and even names the same leader. */
+    public OneMember twin(Path disk) throws IOException {
+        MemberUrls free = MemberUrls.free(urls.name());
+        OneMember twin = new OneMember(folder, program,
+                new MemberUrls(urls.name(), free.clientUrl(), urls.peerUrl(), free.peerUrl()));
+        twin.startOn(disk);
+        return twin;
+    }
+
+    private static void copyTree(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)),
+                        StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
     }
 
     /** Starts the member again with this build of Jangada. */

@@ -14,8 +14,10 @@ import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.reader.Changes.Revision;
+import io.jangada.remote.internal.reader.Continuity;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.reader.UserReader;
 import io.jangada.remote.internal.reader.Watches;
 import io.jangada.server.internal.shared.text.FileErrors;
@@ -69,15 +71,18 @@ final class Appender implements AutoCloseable {
         this.last = last;
         recorded = Duration.ofMillis(last.header().getRecordedMillis());
         backlog = new Backlog(last.header());
-        watches = new Watches(last.header().getRevision(), job.settings().tempDir(),
+        watches = new Watches(Tail.of(last.header()), job.settings().tempDir(),
                 job.settings().clock());
     }
 
     /** Watches the revisions after the {@link #tip}, which {@code source} must continue. */
-    void follow(Side source, Supplier<Set<Long>> sourceRuns) {
+    void follow(Side source, Supplier<Set<Long>> sourceRuns, Continuity continuity) {
         runs = sourceRuns;
         recordedAtNanos = System.nanoTime();
-        watches.follow(source);
+        if (!hasSeams()) {
+            continuity.maybeReadTail(source, job.settings().tempDir());
+        }
+        watches.follow(source, continuity);
     }
 
     /** The next connection continues the {@link #tip} only if the chain turns out to have the content of {@code witness} there. */
@@ -91,7 +96,9 @@ final class Appender implements AutoCloseable {
 
     /** Where the chain will end once the buffered revisions are stored. */
     BackupHeader tip() {
-        return last.header().toBuilder().setRevision(watches.received())
+        Tail tail = watches.tail();
+        return last.header().toBuilder().setRevision(tail.revision()).clearLastEvents()
+                .addAllLastEvents(tail.events())
                 .setTimeMillis(Math.max(last.header().getTimeMillis(), backlog.seenMillis()))
                 .setSource(backlog.identity()).clearRuns().addAllRuns(runs.get()).build();
     }
@@ -111,12 +118,14 @@ final class Appender implements AutoCloseable {
     }
 
     boolean canFollowAgain() {
-        return !watches.isFull() && seams.count() < Seams.COUNT_MAX;
+        return !watches.continuity().isBroken() && !watches.isFull()
+                && seams.count() < Seams.COUNT_MAX;
     }
 
-    /** Waits for the revisions of {@code round}, and queues it if it has found a change. */
+    /** Waits for the revisions of {@code round}, and queues it if it has found a change. Throws after a rollback. */
     void add(Round round, Side source) {
         awaitRevision(round.revision(), source);
+        watches.continuity().confirm(source);
         backlog.add(round);
         long nowNanos = System.nanoTime();
         recorded = recorded.plusNanos(nowNanos - recordedAtNanos);
@@ -150,10 +159,11 @@ final class Appender implements AutoCloseable {
         backlog.addEmpty(last.header());
     }
 
-    /** The source has failed, perhaps for good. Queues all revisions that have arrived. */
+    /** The source has failed, perhaps for good. Queues all revisions that have arrived, unless two histories may meet in them. */
     void unfollow() {
         watches.cancel();
-        if (watches.received() > last.header().getRevision()) {
+        watches.continuity().end();
+        if (!watches.continuity().isBroken() && watches.received() > last.header().getRevision()) {
             backlog.addUnobserved(watches.received());
         }
     }
@@ -244,7 +254,9 @@ final class Appender implements AutoCloseable {
         BackupSegment.Builder segment = BackupSegment.newBuilder();
         Map<Long, Long> granted = seen.map(BackupObservation::getGrantedLeasesMap)
                 .orElse(Map.of());
+        Tail tail = Tail.of(last.header());
         for (Revision revision : revisionsUpTo(round.revision())) {
+            tail = tail.plus(revision.events());
             header.setRevision(revision.number())
                     .setTimeMillis(Math.max(header.getTimeMillis(), revision.arrivalMillis()));
             boolean isLate = watches.isUnwatched(revision)
@@ -258,6 +270,11 @@ final class Appender implements AutoCloseable {
                     .forEach(id -> Optional.ofNullable(granted.get(id))
                             .ifPresent(ttl -> segment.putKeyTtls(id, ttl)));
         }
+        // A chain without events gets those that the source has named.
+        header.clearLastEvents().addAllLastEvents(
+                tail.events().isEmpty()
+                        ? new Tail(tail.revision(), watches.tail().events()).events()
+                        : tail.events());
         if (header.getRevision() == round.revision()) {
             header.setTimeMillis(Math.max(header.getTimeMillis(), round.timeMillis()));
             seen.ifPresent(segment::setObservation);
@@ -301,6 +318,7 @@ final class Appender implements AutoCloseable {
                     + last.header().getChain()
                     + "; \"jangada backup list\" shows what you can restore");
         }
+        watches.continuity().end();
         watches.close();
     }
 }

@@ -27,7 +27,7 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
         this(state, last, evidence, last.header().getDivergedChain());
     }
 
-    /** Finds the source's chain. If no member has run since its end, this compares the content, which can take as long as a restore. */
+    /** Finds the source's chain. A full comparison of the content can take as long as a restore. */
     static ChainEnd find(List<Chain> chains, Side source, Job job) throws IOException {
         Optional<Chain> own = likeliest(chains, source);
         requireNoDenial(own.map(List::of).orElse(chains));
@@ -75,14 +75,6 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
         return Optional.ofNullable(newest);
     }
 
-    /** Reads nothing from DEST, so only a member that has run since {@code last} can prove the history. */
-    static ChainEnd at(Segment.Link last, Side source, InstantSource clock) {
-        return Identities.doubt(last.header(), source).map(doubt -> doubted(last, doubt))
-                .orElseGet(() -> source.hasRunSince(last.header().getRunsList())
-                        ? proved(last, source, clock)
-                        : new ChainEnd(ChainState.UNPROVEN, last, ""));
-    }
-
     private static ChainEnd doubted(Segment.Link last, Doubt doubt) {
         ChainState state = switch (doubt) {
             case OTHER_CLUSTER -> ChainState.NONE;
@@ -93,7 +85,8 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
                 doubt.isDivergence() ? last.header().getChain() : last.header().getDivergedChain());
     }
 
-    private static ChainEnd proved(Segment.Link last, Side source, InstantSource clock) {
+    /** The state of a source that has the history up to {@code last}. Reads nothing from DEST. */
+    static ChainEnd proved(Segment.Link last, Side source, InstantSource clock) {
         if (clock.millis() < last.header().getTimeMillis() - ChainState.CLOCK_STEP_MILLIS_MAX) {
             return new ChainEnd(ChainState.CLOCK_BACK, last, "");
         }

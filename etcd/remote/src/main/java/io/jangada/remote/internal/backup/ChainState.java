@@ -10,12 +10,12 @@ enum ChainState {
     /** The revision has fallen. */
     RESTORED("the source is behind the last chain, so it was restored or emptied"),
     /** A restored source may have passed the chain's revision again. */
-    UNPROVEN("all members have restarted, so the source may have been restored"),
+    UNPROVEN("the source may have another history than the last chain"),
     /** A time names at most one revision of a chain. */
     CLOCK_BACK("the clock has stepped back"),
     /** No watch can bring the next revision. */
     GAP("there is a gap after the last chain"),
-    /** One member has run since the last segment, or the source has the chain's identity and content. */
+    /** A comparison has found the chain's content in the source. */
     CURRENT("the source continues the last chain");
 
     /** After a smaller step back, the chain's time stands still until the clock has caught up. */

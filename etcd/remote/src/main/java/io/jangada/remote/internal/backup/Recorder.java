@@ -12,6 +12,7 @@ import io.jangada.remote.internal.chain.SegmentReader;
 import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.retention.ChainFacts;
 import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
@@ -31,13 +32,13 @@ final class Recorder implements AutoCloseable {
     private final Upkeep upkeep;
     private final Appender appender;
     /** The last one that was followed. */
-    private Upkeep.@Nullable Connection connection;
+    private @Nullable Connection connection;
     private boolean isFollowing;
     /** Null while this command is the writer. */
     private @Nullable Takeover takeover;
     /** Whether the last segment has come from another command while this one stood by. */
     private boolean hasSeenWriter;
-    /** The last users that a command without a shared run has stored while this one stood by. */
+    /** The last users in the segments that this command has compared while it stood by. */
     private @Nullable Users writersUsers;
     private boolean hasStoppedWaiting;
     private boolean hasFailed;
@@ -95,15 +96,14 @@ final class Recorder implements AutoCloseable {
     /** Returns whether this recorder may follow the source on its new connection. This needs no answer from DEST. */
     boolean tryResume() {
         BackupHeader tip = tip();
-        Segment.Link assumed = new Segment.Link(tip.toBuilder().addAllRuns(source.runs()).build(),
-                ByteString.EMPTY);
         if (!appender.canFollowAgain() || Identities.doubt(tip, source).isPresent()
-                || ChainEnd.at(assumed, source, job.settings().clock())
-                        .state() != ChainState.CURRENT) {
+                || ChainEnd.proved(new Segment.Link(tip, ByteString.EMPTY), source,
+                        job.settings().clock()).state() != ChainState.CURRENT) {
             return false;
         }
-        if (source.hasRunSince(tip.getRunsList())) {
-            return true;
+        Tail.Match match = job.proof(source).compareTail(tip);
+        if (match != Tail.Match.UNKNOWN) {
+            return match == Tail.Match.EQUAL;
         }
         Optional<Witness> witness = job.proof(source).witness(tip.getRevision());
         witness.ifPresent(appender::addSeam);
@@ -112,9 +112,9 @@ final class Recorder implements AutoCloseable {
 
     /** Follows the source on its present connection, until {@link #unfollow}. */
     void follow() {
-        connection = new Upkeep.Connection(source);
+        connection = new Connection(job, source, Tail.of(tip()));
         isFollowing = true;
-        appender.follow(source, connection::runs);
+        appender.follow(source, connection::runs, connection.continuity());
     }
 
     /** The writer also stores its last idle round, so that the chain covers the time up to the source's failure. */
@@ -247,7 +247,8 @@ final class Recorder implements AutoCloseable {
         if (end.isEmpty()) {
             return false;
         }
-        if (sharesRun(end.get()) && !appender.hasSeams()) {
+        if (end.get().header().getRevision() == last().header().getRevision()
+                && sharesRun(end.get()) && !appender.hasSeams()) { // No event needs a comparison.
             skipTo(end.get(), rule);
             return true;
         }
@@ -257,7 +258,7 @@ final class Recorder implements AutoCloseable {
         return skipEqualSegments(newer, rule);
     }
 
-    /* A clone of the disks has the source's identity, so only the events show whose segments these are. */
+    /* A clone of the disks has the source's identity, and a reverted VM has its run. So only the events show whose segments these are. */
     private boolean skipEqualSegments(Chain newer, Takeover rule) throws IOException {
         long received = tip().getRevision();
         try (SegmentReader segments = newer.read(newer.numbers(FileName.Kind.SEGMENT))) {

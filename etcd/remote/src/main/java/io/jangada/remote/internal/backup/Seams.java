@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The reconnections among the waiting rounds that no member's run proves. Only the content can prove them, and the comparison must wait until
+ * The reconnections among the waiting rounds that need a full comparison, which must wait until
  * DEST has the rounds before each. No later round may be stored until then. For the command's thread.
  */
 final class Seams {

@@ -14,14 +14,11 @@ import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Download;
-import io.jangada.remote.internal.reader.Side;
-import io.jangada.remote.internal.reader.SnapshotSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -65,31 +62,6 @@ final class Upkeep implements AutoCloseable {
     private long probedMillis;
     private boolean isRetentionDue = true;
 
-    /** The source on the connections for which the chain is proved. */
-    static final class Connection {
-        private final Side side;
-        /** Written by the upkeep's thread; read by the command's. */
-        private volatile Set<Long> runs;
-        /** Written by the upkeep's thread; read by the command's. */
-        private volatile boolean isOvertaken;
-        /** For the upkeep's thread: the newer chains up to this one belong to other sources. */
-        private long checkedChain;
-
-        Connection(Side source) {
-            runs = source.runs();
-            side = source.fork();
-        }
-
-        Set<Long> runs() {
-            return runs;
-        }
-
-        /** Whether another command has continued the backup at a place that the next segment will not collide with. */
-        boolean isOvertaken() {
-            return isOvertaken;
-        }
-    }
-
     private interface Work {
         void run() throws IOException;
     }
@@ -121,10 +93,7 @@ final class Upkeep implements AutoCloseable {
         Optional<Map<Long, Long>> ttls = leases.get();
         running = thread.submit(() -> {
             if (++round % ROUNDS_PER_MEMBER_CHECK == 0 && ttls.isPresent()) {
-                attempt("reach all members", () -> {
-                    source.side.findRestartedMembers();
-                    source.runs = source.side.runs();
-                });
+                attempt("reach all members", source::findRestartedMembers);
             }
             if (failed >= FAILED_ROUNDS_MIN) {
                 freeSpace(last.header());
@@ -148,16 +117,18 @@ final class Upkeep implements AutoCloseable {
         if (isCheckDue(header) || (isSnapshotDue(header) && snapshotPause.isOver(round))) {
             attempt(checkPause, "check " + job.files().destination(), () -> {
                 findNewestSnapshot(header);
-                source.isOvertaken = source.isOvertaken || isOvertaken(header, source);
+                if (!source.isOvertaken() && isOvertaken(header, source)) {
+                    source.markOvertaken();
+                }
                 checked = header;
-                if (!source.isOvertaken && isSnapshotDue(header) && snapshotPause.isOver(round)) {
+                if (!source.isOvertaken() && isSnapshotDue(header) && snapshotPause.isOver(round)) {
                     isRetentionDue = true; // A snapshot may fail for lack of free space.
                     attempt(snapshotPause, "take a snapshot",
-                            () -> takeSnapshot(last, leases, source.side));
+                            () -> takeSnapshot(last, leases, source));
                 }
             });
         }
-        if (isRetentionDue && !source.isOvertaken && !isCheckDue(header)) {
+        if (isRetentionDue && !source.isOvertaken() && !isCheckDue(header)) {
             attempt(prunePause, "find the old files", () -> {
                 retention.plan(header);
                 isRetentionDue = false;
@@ -280,7 +251,7 @@ final class Upkeep implements AutoCloseable {
         if (!chains.isEmpty() && chains.getLast().isOrphan()) {
             return true; // No intact segment shows its owner, and a restore would take it for the latest.
         }
-        HistoryProof proof = new HistoryProof(source.side, job.files(), job.settings().tempDir());
+        HistoryProof proof = new HistoryProof(source.side(), job.files(), job.settings().tempDir());
         for (Chain newer : chains) {
             Optional<Doubt> doubt = proof.doubtToAppend(newer);
             if (doubt.isEmpty()) {
@@ -293,21 +264,20 @@ final class Upkeep implements AutoCloseable {
         return newest.getChain() == last.getChain() && newest.getNumber() > last.getNumber();
     }
 
-    private void takeSnapshot(Segment.Link last, Map<Long, Long> leases, Side source)
+    private void takeSnapshot(Segment.Link last, Map<Long, Long> leases, Connection source)
             throws IOException {
         long startNanos = System.nanoTime();
         BackupHeader before = last.header();
         job.files().destination().deleteUnfinished(FileName.folder(before.getChain()));
-        try (Download download = Download.of(SnapshotSource.preferringFollower(source),
-                job.settings().tempDir(),
-                job.files().progress())) {
+        try (Download download = source.download()) {
             long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             BackupManifest.Builder manifest = BackupManifest.newBuilder().putAllLeases(leases)
                     .setHeader(before.toBuilder().setPrevious(last.sha256())
                             .setTimeMillis(
                                     Math.max(before.getTimeMillis() + tookMillis, job.nowMillis()))
                             .setRecordedMillis(before.getRecordedMillis() + tookMillis)
-                            .setRevision(download.content().revision()))
+                            .setRevision(source.provedRevision(download.content()))
+                            .clearLastEvents())
                     .setCompactRevision(download.content().compactRevision());
             if (manifest.getHeader().getRevision() < before.getRevision()) {
                 throw Calls.notYet("the member sent an outdated snapshot at revision "

@@ -16,21 +16,22 @@ import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Download;
 import io.jangada.remote.internal.reader.KeyPages;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.reader.UserReader;
 import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 
 /**
  * Decides whether a chain is the past of a running cluster. For the thread that owns the {@link Side}.
  *
- * <p>A member that has run since the chain's end proves it at once. Otherwise the cluster must have the chain's {@linkplain Identities
- * identity}, and the keys and users of its end. That comparison reads as much as a restore, but costs nothing before a restart, and needs
- * no preparation that a crash could prevent. A recorded HashKV would not do: each compaction changes it.
+ * <p>Only the content proves that. If a member has run since the chain's end, the short comparison of the {@link Tail} is enough. Otherwise
+ * the cluster must have the chain's {@linkplain Identities identity}, and the keys and users of its end. That full comparison reads as much
+ * as a restore, but needs no preparation that a crash could prevent. A recorded HashKV would not do: each compaction changes it.
  *
  * <p>Leases are not compared, because they change without a revision. The first round on each connection records them all.
  */
@@ -39,6 +40,10 @@ public final class HistoryProof {
     private final ChainFiles files;
     private final Path tempDir;
     private final ComparisonRetries retries;
+
+    private interface Proof {
+        Optional<Doubt> doubt(BackupHeader last) throws IOException;
+    }
 
     /** A proof holds only for the connection that {@code cluster} has at that time. */
     public HistoryProof(Side cluster, ChainFiles files, Path tempDir) {
@@ -53,26 +58,55 @@ public final class HistoryProof {
         this.retries = retries;
     }
 
-    /** Empty if the cluster's next revisions belong to {@code chain}. */
+    /** Empty if the cluster's next revisions belong to {@code chain}, or if a member has run since, and the chain's end is compacted. */
     public Optional<Doubt> doubtToAppend(Chain chain) throws IOException {
-        return doubt(chain, last -> Identities.doubt(last, cluster));
+        return doubt(chain, Identities::doubt, last -> {
+            Tail.Match match = compareTail(last);
+            // A snapshot can be ahead of the segments, and so of their tail.
+            boolean isProved = match == Tail.Match.EQUAL
+                    && Witness.endRevision(chain).orElse(0L) <= last.getRevision();
+            if (match == Tail.Match.DIFFERENT) {
+                return Optional.of(Doubt.OTHER_KEYS);
+            }
+            return isProved || cluster.compactRevision() > last.getRevision()
+                    ? Optional.empty()
+                    : compare(chain);
+        });
     }
 
-    /** Empty if {@code chain} is the cluster's past. The endpoints may differ from the backup's. */
+    /** Empty if {@code chain} is the cluster's past. The endpoints may differ from the backup's, and the user need not be root. */
     public Optional<Doubt> doubtAsPast(Chain chain) throws IOException {
-        return doubt(chain, last -> Identities.doubtAtAnyEndpoint(last, cluster));
+        return doubt(chain, Identities::doubtAtAnyEndpoint,
+                last -> compareTail(last) == Tail.Match.DIFFERENT
+                        ? Optional.of(Doubt.OTHER_KEYS)
+                        : Optional.empty());
     }
 
-    private Optional<Doubt> doubt(Chain chain, Function<BackupHeader, Optional<Doubt>> identity)
+    /** The short comparison with {@code last}, which reads nothing from DEST. Its result is unknown if only a full one can decide. */
+    public Tail.Match compareTail(BackupHeader last) {
+        if (!cluster.hasRunSince(last.getRunsList())) {
+            return Tail.Match.UNKNOWN;
+        }
+        Tail.Match match = Tail.of(last).compareWith(cluster);
+        return match == Tail.Match.EQUAL && Identities.hasFallenSince(last, cluster)
+                ? Tail.Match.UNKNOWN
+                : match;
+    }
+
+    private Optional<Doubt> doubt(Chain chain,
+            BiFunction<BackupHeader, Side, Optional<Doubt>> identity, Proof duringRun)
             throws IOException {
         Optional<BackupHeader> last = chain.last().map(Segment.Link::header);
         if (last.isEmpty()) {
             return Optional.of(Doubt.NO_SNAPSHOT);
         }
         try {
-            Optional<Doubt> doubt = identity.apply(last.get());
-            return doubt.isPresent() || cluster.hasRunSince(last.get().getRunsList())
-                    ? doubt
+            Optional<Doubt> doubt = identity.apply(last.get(), cluster);
+            if (doubt.isPresent()) {
+                return doubt;
+            }
+            return cluster.hasRunSince(last.get().getRunsList())
+                    ? duringRun.doubt(last.get())
                     : compare(chain);
         } catch (StatusRuntimeException failed) {
             if (failed.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {

@@ -3,10 +3,8 @@ package io.jangada.remote.internal.identity;
 
 import com.google.common.hash.Hashing;
 import io.jangada.api.etcd.ClusterGrpc;
-import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.MemberListRequest;
-import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupSource;
@@ -24,9 +22,9 @@ public final class Identities {
     /** The identity of {@code side} now. */
     public static BackupSource read(Side side) {
         // The order of these three calls puts the revision between the two indexes.
-        long indexMin = status(side).getRaftAppliedIndex();
+        long indexMin = side.freshStatus().getRaftAppliedIndex();
         long revision = side.revision();
-        StatusResponse after = status(side);
+        StatusResponse after = side.freshStatus();
         BackupSource.Builder source = BackupSource.newBuilder().setRevision(revision)
                 .setIndexMin(indexMin).setIndexMax(after.getRaftIndex())
                 .setTerm(after.getRaftTerm());
@@ -68,9 +66,12 @@ public final class Identities {
                         .setSource(read(side).toBuilder().addAllEndpoints(moreEndpoints)).build());
     }
 
-    private static StatusResponse status(Side side) {
-        return MaintenanceGrpc.newBlockingStub(side.channel())
-                .status(StatusRequest.getDefaultInstance());
+    /** Whether the term or the index of {@code side} is below that in {@code header}. Behind a proxy, the member may only lag. */
+    public static boolean hasFallenSince(BackupHeader header, Side side) {
+        side.revision(); // The member may lag.
+        StatusResponse now = side.freshStatus();
+        return now.getRaftTerm() < header.getSource().getTerm()
+                || now.getRaftIndex() < header.getSource().getIndexMin();
     }
 
     private static long hash(Member member) {

@@ -7,7 +7,7 @@ import java.io.IOException;
 
 /** How the sources of two chains relate, as far as their headers show. */
 public enum Kinship {
-    /** One member ran during both chains, which proves one history. */
+    /** One member ran during both chains, and no comparison has found a difference. */
     SAME_RUN,
     /** The source looks like the older one after a restart. A copy of its disks at the same addresses can look the same. */
     SAME_IDENTITY,
@@ -35,13 +35,13 @@ public enum Kinship {
     /** Compares the last header of one chain with a later header of another chain. */
     public static Kinship of(BackupHeader earlier, BackupHeader later) {
         // A source that was once found to differ stays different, although its term and index grow again.
-        Kinship alike = earlier.getChain() != 0 && earlier.getChain() <= later.getDivergedChain()
-                ? SAME_ADDRESS
-                : SAME_IDENTITY;
+        boolean hasDiverged = earlier.getChain() != 0
+                && earlier.getChain() <= later.getDivergedChain();
+        Kinship alike = IdentityRule.shareRun(earlier, later) ? SAME_RUN : SAME_IDENTITY;
         return IdentityRule.doubt(earlier, later).map(doubt -> switch (doubt) {
             case OTHER_CLUSTER, OTHER_MEMBERS, OTHER_ENDPOINTS -> OTHER;
             default -> doubt.isDivergence() ? SAME_ADDRESS : UNKNOWN;
-        }).orElse(IdentityRule.shareRun(earlier, later) ? SAME_RUN : alike);
+        }).orElse(hasDiverged ? SAME_ADDRESS : alike);
     }
 
     /** Whether the chains identify their sources, and show no difference between them. */

@@ -7,8 +7,10 @@ import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Changes;
 import io.jangada.remote.internal.reader.Changes.Revision;
+import io.jangada.remote.internal.reader.Continuity;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
 import io.jangada.remote.internal.reader.Retries;
+import io.jangada.remote.internal.reader.Tail;
 import io.jangada.server.apply.internal.Fences;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +51,8 @@ public final class Follow {
     private @Nullable Hashes hashes;
     /** Outlasts failures of the target. */
     private @Nullable Changes changes;
+    /** Of that watch. */
+    private Continuity continuity = new Continuity(Tail.unknownAt(0));
 
     /**
      * Prepares to follow, without a call to either cluster.
@@ -206,15 +210,19 @@ public final class Follow {
 
     private Changes watchAfter(long first) {
         Optional.ofNullable(changes).ifPresent(Changes::close);
-        changes = Changes.watch(move.source(), first, move.tempDir());
+        changes = null;
+        continuity = new Continuity(Tail.unknownAt(first));
+        continuity.maybeReadTail(move.source(), move.tempDir());
+        changes = Changes.watch(move.source(), continuity, move.tempDir());
         watchedRuns = move.source().runs();
         return changes;
     }
 
     private void replayAll(Target target) {
         hashes = null;
-        Changes next = changes != null && changes.continues(revision)
-                && move.source().hasRunSince(watchedRuns) ? changes : watchAgain();
+        Changes next = changes != null && changes.continues(revision) && isWatchOfSource()
+                ? changes
+                : watchAgain();
         move.progress().say("following from revision " + revision);
         Leases leases = new Leases(move, target,
                 move.target().isJangada() ? ignored -> {} : renewals::granted);
@@ -223,10 +231,18 @@ public final class Follow {
             copyRest(target, leases);
             reports.reached(revision);
             for (Deadline end = Calls.deadline(ROUND); !end.isExpired();) {
-                replay(next.after(revision, REVISIONS_MAX, end), target, leases);
+                List<Revision> revisions = next.after(revision, REVISIONS_MAX, end);
+                continuity.confirmPauses(move.source());
+                replay(revisions, target, leases);
             }
             retries.progressed();
         }
+    }
+
+    /* The buffered revisions may be from before a rollback, or from the other half of a split cluster. */
+    private boolean isWatchOfSource() {
+        return !continuity.isBroken() && move.source().hasRunSince(watchedRuns)
+                && continuity.tail().compareWith(move.source()) != Tail.Match.DIFFERENT;
     }
 
     private Changes watchAgain() {
@@ -254,6 +270,7 @@ public final class Follow {
     }
 
     private void copyRest(Target target, Leases leases) {
+        continuity.confirm(move.source());
         move.requireProvenRevision();
         if (!target.hasUsers()) {
             requireGuard();

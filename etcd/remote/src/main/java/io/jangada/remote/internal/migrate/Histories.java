@@ -9,7 +9,9 @@ import io.jangada.api.internal.StandbyRecord;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Changes;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.reader.UserReader;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,8 +22,9 @@ final class Histories {
 
     private final Side source;
     private final Side target;
+    private final Path tempDir;
 
-    /* The histories are equal up to this revision, while these runs last. */
+    /* The histories were equal up to this revision. While these runs last, a short comparison confirms that. */
     private long equalRevision;
     private Set<Long> sourceRuns = Set.of();
     private Set<Long> targetRuns = Set.of();
@@ -29,7 +32,8 @@ final class Histories {
     private long trustedRevision;
     private boolean isThorough;
 
-    Histories(Side source, Side target) {
+    Histories(Side source, Side target, Path tempDir) {
+        this.tempDir = tempDir;
         this.source = source;
         this.target = target;
     }
@@ -39,7 +43,7 @@ final class Histories {
         trustedRevision = revision;
     }
 
-    /** Compares also if the source has run since the standby's last proof. That finds damage, and the results of a wrong {@link #trust}. */
+    /** Compares all data even if the source has run since the standby's last proof. That finds damage, and a wrong {@link #trust}. */
     void beThorough() {
         isThorough = true;
     }
@@ -77,11 +81,14 @@ final class Histories {
                     + ahead.name() + " does not have");
         }
         boolean canCompare = !isFilling && ahead.compactRevision() <= revision;
-        boolean isKnown = revision == 1
-                || (!(isThorough && canCompare)
-                        && ahead.hasRunSince(record.getSourceMembers().getRunsList()))
-                || ((revision <= equalRevision || isFilling) && source.hasRunSince(sourceRuns)
-                        && target.hasRunSince(targetRuns));
+        boolean wasCompared = (revision <= equalRevision || isFilling)
+                && source.hasRunSince(sourceRuns) && target.hasRunSince(targetRuns);
+        boolean isKnown = revision == 1 || (wasCompared && source.isConnectedSince(sourceRuns)
+                && target.isConnectedSince(targetRuns));
+        if (!isKnown && (wasCompared || (!(isThorough && canCompare)
+                && ahead.hasRunSince(record.getSourceMembers().getRunsList())))) {
+            isKnown = !canCompare || hasLastEvents(ahead, behind, revision);
+        }
         if (!isKnown && canCompare) {
             compare(revision);
         } else if (!isKnown && revision != trustedRevision) {
@@ -92,6 +99,16 @@ final class Histories {
         }
         areEqualUpTo(revision);
         return Optional.empty();
+    }
+
+    /* The short comparison. Returns false if it cannot tell. */
+    private boolean hasLastEvents(Side ahead, Side behind, long revision) {
+        Tail.Match match = Tail.read(behind, revision, tempDir).compareWith(ahead);
+        if (match == Tail.Match.DIFFERENT) {
+            throw new Diverged(
+                    "the source and the target have different events up to revision " + revision);
+        }
+        return match == Tail.Match.EQUAL;
     }
 
     /**

@@ -139,11 +139,14 @@ record Look(Move move, State state, Optional<Standing> ofSource, Optional<Standi
 
     /** Prints both clusters and the state, unless that is no news. */
     Look told() {
+        List<String> lines = new ArrayList<>(move.source().splitWarnings());
+        lines.addAll(move.target().splitWarnings());
         List<Object> gist = List.of(state, ofSource.map(Standing::access),
-                ofTarget.map(Standing::access));
-        move.progress().ifNews(gist, List.of("source: " + describe(move.source(), ofSource),
+                ofTarget.map(Standing::access), List.copyOf(lines));
+        lines.addAll(List.of("source: " + describe(move.source(), ofSource),
                 "target: " + describe(move.target(), ofTarget),
                 "state: " + state.words() + ". " + state.meaning));
+        move.progress().ifNews(gist, lines);
         return this;
     }
 

@@ -45,7 +45,7 @@ public record Move(Side source, Side target, UserReader sourceUsers, UserReader 
         return new Move(source, target,
                 new UserReader(source, () -> Download.of(source, tempDir, progress)),
                 new UserReader(target, () -> Download.of(target, tempDir, progress)),
-                new Histories(source, target), tempDir,
+                new Histories(source, target, tempDir), tempDir,
                 progress);
     }
 

@@ -56,6 +56,8 @@ public final class Changes
     /** The revisions after those in memory. */
     private final Spool spool;
     private final Fragments fragments = new Fragments();
+    /** Null if nobody asks. */
+    private @Nullable Continuity continuity;
     private @Nullable ClientCallStreamObserver<WatchRequest> call;
     private @Nullable RuntimeException failure;
     /** Completes after the last callback, which still needs the connection. */
@@ -104,9 +106,23 @@ public final class Changes
     public static Changes watch(Side side, long revision, Path tempDir) {
         Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX,
                 InstantSource.system());
-        changes.start(side.channel(),
-                allKeysAfter(revision));
+        changes.start(side.channel(), allKeysAfter(revision));
         return changes;
+    }
+
+    /** Watches the revisions that follow the tail of {@code continuity}, and passes them to it too. */
+    public static Changes watch(Side side, Continuity continuity, Path tempDir) {
+        long revision = continuity.tail().revision();
+        Changes changes = new Changes(side.name(), revision, tempDir, SPOOL_BYTES_MAX,
+                InstantSource.system());
+        changes.reportTo(continuity);
+        changes.start(side.channel(), allKeysAfter(revision));
+        return changes;
+    }
+
+    /** Call this before {@link #start}. */
+    synchronized void reportTo(Continuity checker) {
+        continuity = checker;
     }
 
     static WatchCreateRequest.Builder allKeysAfter(long revision) {
@@ -305,6 +321,9 @@ public final class Changes
                 keep(arrival);
             } else {
                 spool.add(arrival);
+            }
+            if (continuity != null && reached > received) {
+                continuity.arrived(arrival.response(), arrival.millis());
             }
             received = reached;
             notifyAll();

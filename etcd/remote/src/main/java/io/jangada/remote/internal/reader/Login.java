@@ -45,11 +45,11 @@ record Login(String endpoint, OneConnection connection, Channel channel, StatusR
         }
     }
 
-    /** Whether the member still answers on this connection. */
-    boolean lasts() {
+    /** Whether the member still answers on this connection, and names {@code leader}. */
+    boolean stillFollows(long leader) {
         try {
-            MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
-            return true;
+            return MaintenanceGrpc.newBlockingStub(channel)
+                    .status(StatusRequest.getDefaultInstance()).getLeader() == leader;
         } catch (StatusRuntimeException failed) {
             return !Calls.isSilence(failed);
         }

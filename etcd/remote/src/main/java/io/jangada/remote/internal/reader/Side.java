@@ -17,6 +17,7 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyGrpc;
@@ -32,6 +33,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -52,8 +54,10 @@ public final class Side {
     private final String name;
     private final EtcdClient client;
     private final LongSupplier nanos;
-    /** The members that answered at the last connection. */
+    /** The voters that answered at the last connection, and follow the leader of {@link #member}. */
     private List<Login> members = List.of();
+    /** One line for each voter that follows another leader. */
+    private List<String> splitWarnings = List.of();
 
     /** The one of them that gets the calls; null before the first connection. */
     private @Nullable Login member;
@@ -83,6 +87,7 @@ public final class Side {
     public Side fork() {
         Side fork = copy();
         fork.members = members;
+        fork.splitWarnings = splitWarnings;
         fork.member = member;
         fork.connectionRun = connectionRun;
         fork.runs = runs;
@@ -103,6 +108,21 @@ public final class Side {
      * connection, so a command must prove its history again.
      */
     public void connect() {
+        List<Login> voters = logInAtVoters();
+        member = Collections.max(voters, Comparator.comparing(Login::leads));
+        keepFollowersOf(member.status().getLeader(), voters);
+        connectionRun = UUID.randomUUID().getLeastSignificantBits();
+        runs = Set.of();
+        knownCompactRevision = 1;
+        isJangada = Calls.unless(Status.Code.UNIMPLEMENTED,
+                () -> needsRoot
+                        ? standby()
+                        : Calls.unless(Status.Code.PERMISSION_DENIED, this::standby))
+                .isPresent();
+    }
+
+    /* Throws if no voter answers. */
+    private List<Login> logInAtVoters() {
         client.connectAgain();
         List<Login> found = new ArrayList<>();
         List<StatusRuntimeException> failures = new ArrayList<>();
@@ -115,17 +135,31 @@ public final class Side {
             }
         }
         requireOneCluster(found);
-        members = found.stream().filter(one -> !one.status().getIsLearner()).toList();
-        member = members.stream().max(Comparator.comparing(Login::leads))
-                .orElseThrow(() -> failures.isEmpty() ? silence() : failures.getLast());
-        connectionRun = UUID.randomUUID().getLeastSignificantBits();
-        runs = Set.of();
-        knownCompactRevision = 1;
-        isJangada = Calls.unless(Status.Code.UNIMPLEMENTED,
-                () -> needsRoot
-                        ? standby()
-                        : Calls.unless(Status.Code.PERMISSION_DENIED, this::standby))
-                .isPresent();
+        found.removeIf(one -> one.status().getIsLearner());
+        if (found.isEmpty()) {
+            throw failures.isEmpty() ? silence() : failures.getLast();
+        }
+        return found;
+    }
+
+    /* Both halves of a split cluster have the same ID, but each has its own history. */
+    private void keepFollowersOf(long leader, List<Login> voters) {
+        String own = member().endpoint();
+        Map<Boolean, List<Login>> byLeader = voters.stream().collect(Collectors.partitioningBy(
+                one -> one.status().getLeader() == leader || one.endpoint().equals(own)));
+        members = byLeader.getOrDefault(true, List.of());
+        splitWarnings = byLeader.getOrDefault(false, List.of()).stream()
+                .map(one -> "warning: ignoring " + one.endpoint() + ", which follows the leader "
+                        + GoText.id(one.status().getLeader()) + ", because " + own
+                        + " follows the leader " + GoText.id(leader) + ". Unless the " + name
+                        + " has just held an election, it is split into two clusters."
+                        + " Stop the one that you do not want to keep")
+                .toList();
+    }
+
+    /** The lines about the voters that this object ignores, because they follow another leader. */
+    public List<String> splitWarnings() {
+        return splitWarnings;
     }
 
     private void requireOneCluster(List<Login> found) {
@@ -211,24 +245,27 @@ public final class Side {
 
     /** Learns the {@link #runs} of the members that have restarted, so that a proof outlasts a rolling restart. */
     public void findRestartedMembers() {
+        long leader = freshStatus().getLeader();
         if (members.size() < client.endpoints().size()
-                || !members.stream().allMatch(Login::lasts)) {
-            Side again = copy();
-            again.connect();
-            again.connectionRun = connectionRun; // A new number would cost an idle backup a file each time.
-            Set<Long> found = again.runs();
-            revision(); // The old connection still has a quorum, so it is the same cluster.
-            members = again.members;
-            runs = found;
+                || !members.stream().allMatch(one -> one.stillFollows(leader))) {
+            List<Login> voters = logInAtVoters();
+            revision(); // The old connection still has a quorum, so nobody has restored the cluster.
+            keepFollowersOf(freshStatus().getLeader(), voters);
+            runs = Set.of(); // The connection keeps its number. A new one would cost an idle backup a file each time.
         }
     }
 
-    /** Whether one of these earlier {@link #runs} goes on. Then nobody has restored or emptied the cluster since. */
+    /** Whether one of these earlier {@link #runs} goes on. Then no restore has happened, but a proxy or a VM's snapshot can hide one. */
     public boolean hasRunSince(Collection<Long> earlier) {
         return !Collections.disjoint(runs(), earlier);
     }
 
-    /** The endpoints at which a voter answered at the last connection. */
+    /** Whether these earlier {@link #runs} are of the present connection. */
+    public boolean isConnectedSince(Collection<Long> earlier) {
+        return earlier.contains(connectionRun);
+    }
+
+    /** The endpoints of the voters that answered at the last connection, and followed the same leader. */
     public List<String> answeringEndpoints() {
         return members.stream().map(Login::endpoint).toList();
     }
@@ -291,6 +328,12 @@ public final class Side {
     /** The member's status at the last log-in. */
     public StatusResponse status() {
         return member().status();
+    }
+
+    /** The member's status now. */
+    public StatusResponse freshStatus() {
+        return MaintenanceGrpc.newBlockingStub(channel())
+                .status(StatusRequest.getDefaultInstance());
     }
 
     public long clusterId() {

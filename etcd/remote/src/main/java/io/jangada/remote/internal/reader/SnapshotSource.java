@@ -21,7 +21,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides which member may give a snapshot. Any member sends its state when asked, however old or wrong that is. So the member must first
- * answer a linearizable read, which proves that it has all acknowledged writes. And no CORRUPT alarm may name it. Stateless; blocks.
+ * answer a linearizable read, which proves that it has all acknowledged writes. No CORRUPT alarm may name it. And if the snapshot must fit
+ * the changes from another member, both must follow the same leader. Stateless; blocks.
  */
 public final class SnapshotSource {
     /** All members would refuse this user. */
@@ -74,9 +75,15 @@ public final class SnapshotSource {
     }
 
     private static Side choose(Side side, Predicate<Checked> preferred) {
-        return side.at(choose(side.answeringEndpoints(),
-                endpoint -> check(side.client(), endpoint, side.at(endpoint).channel()), preferred)
-                .endpoint());
+        return side.at(choose(side.answeringEndpoints(), endpoint -> {
+            Checked member = check(side.client(), endpoint, side.at(endpoint).channel());
+            if (member.status().getLeader() != Calls
+                    .unless(Status.Code.UNAVAILABLE, side::freshStatus).orElse(side.status())
+                    .getLeader()) {
+                throw Calls.notYet("the member follows another leader than the " + side.name());
+            }
+            return member;
+        }, preferred).endpoint());
     }
 
     private static Checked choose(List<String> endpoints, Function<String, Checked> check,

@@ -25,6 +25,7 @@ public final class Watches implements AutoCloseable {
     /** The revisions that were read, but not dropped. {@link Changes} has already freed them. */
     private final NavigableMap<Long, Revision> held = new TreeMap<>();
     private long dropped;
+    private Continuity continuity;
 
     /** It has the revisions after {@code start}. The cluster had made those up to {@code unwatched} before the watch began. */
     private record Watch(Changes changes, long start, long unwatched, Responses responses) {}
@@ -33,15 +34,21 @@ public final class Watches implements AutoCloseable {
         WHOLE, FRAGMENTED
     }
 
-    /** Will buffer the revisions after {@code revision}. */
-    public Watches(long revision, Path tempDir, InstantSource clock) {
-        dropped = revision;
+    /** Will buffer the revisions after {@code start}. */
+    public Watches(Tail start, Path tempDir, InstantSource clock) {
+        dropped = start.revision();
+        continuity = new Continuity(start);
         this.tempDir = tempDir;
         this.clock = clock;
     }
 
-    /** Watches the revisions after {@link #received}, and catches up. The caller has proved that {@code source} continues them. */
-    public void follow(Side source) {
+    /**
+     * Watches the revisions after {@link #received}, and catches up. The caller has proved that {@code source} continues them.
+     *
+     * @param checker gets the revisions too. It begins at the {@link #tail}
+     */
+    public void follow(Side source, Continuity checker) {
+        continuity = checker;
         while (!catchUp(source, Responses.WHOLE)) {
             /* etcd sends a late watch up to 1,000 revisions in one response. Its time to split a response grows with the square of the
              * events (etcd: sendFragments), so fragments serve only to catch up. */
@@ -61,6 +68,7 @@ public final class Watches implements AutoCloseable {
             if (!watches.isEmpty()) {
                 changes.queue();
             }
+            changes.reportTo(continuity);
             changes.start(source.channel(),
                     Changes.allKeysAfter(start).setFragment(responses == Responses.FRAGMENTED));
             if (!source.isJangada() && unwatched > start) {
@@ -93,7 +101,7 @@ public final class Watches implements AutoCloseable {
             if (!watch.changes().hasOversizedResponse()) {
                 throw gap;
             }
-            follow(source);
+            follow(source, continuity);
         }
     }
 
@@ -124,6 +132,17 @@ public final class Watches implements AutoCloseable {
         return watches.isEmpty()
                 ? dropped
                 : Math.max(dropped, watches.getLast().changes().received());
+    }
+
+    /** The checker of the last connection. */
+    public Continuity continuity() {
+        return continuity;
+    }
+
+    /** The last events up to {@link #received}. */
+    public Tail tail() {
+        long revision = received();
+        return new Tail(revision, continuity.tail().events());
     }
 
     /** Whether the caller must read the revisions before it can follow the source again. */

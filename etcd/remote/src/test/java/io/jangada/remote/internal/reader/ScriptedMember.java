@@ -19,34 +19,45 @@ import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
+import io.jangada.api.mvcc.KeyValue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A member whose responses a test sets. Member 1 leads. */
+/** A member whose responses a test sets. */
 final class ScriptedMember implements AutoCloseable {
     final CompletableFuture<Boolean> snapshotCancelled = new CompletableFuture<>();
     volatile Status read = Status.OK;
     volatile List<String> errors = List.of();
     volatile Consumer<StreamObserver<SnapshotResponse>> snapshot = out -> {};
     volatile long revision;
+    volatile long id;
+    volatile long leader = 1;
+    volatile long term;
+    volatile long index;
+    /** The response to a read of any key at any revision. */
+    volatile List<KeyValue> keys = List.of();
+    final AtomicInteger keyReadCount = new AtomicInteger();
     volatile BiConsumer<WatchCreateRequest, StreamObserver<WatchResponse>> watch = (request,
             out) -> {};
     private final Server server;
     private final String endpoint;
 
-    ScriptedMember(long id) throws IOException {
+    ScriptedMember(long firstId) throws IOException {
+        id = firstId;
         server = NettyServerBuilder
                 .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new KVGrpc.KVImplBase() {
                     @Override
                     public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
                         if (read.isOk() || request.getSerializable()) {
-                            out.onNext(RangeResponse.newBuilder()
+                            keyReadCount.addAndGet(request.getCountOnly() ? 0 : 1);
+                            out.onNext(RangeResponse.newBuilder().addAllKvs(keys)
                                     .setHeader(ResponseHeader.newBuilder().setRevision(revision))
                                     .build());
                             out.onCompleted();
@@ -57,7 +68,8 @@ final class ScriptedMember implements AutoCloseable {
                 }).addService(new MaintenanceGrpc.MaintenanceImplBase() {
                     @Override
                     public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
-                        out.onNext(StatusResponse.newBuilder().setLeader(1).addAllErrors(errors)
+                        out.onNext(StatusResponse.newBuilder().setLeader(leader).setRaftTerm(term)
+                                .setRaftIndex(index).addAllErrors(errors)
                                 .setHeader(ResponseHeader.newBuilder().setMemberId(id)).build());
                         out.onCompleted();
                     }

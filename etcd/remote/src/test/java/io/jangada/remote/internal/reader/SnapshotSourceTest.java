@@ -43,6 +43,19 @@ class SnapshotSourceTest {
                 second.endpoint() + " cannot confirm", "CORRUPT");
     }
 
+    /** Each half of a split cluster has its own leader, and confirms reads. */
+    @Test
+    void memberWithAnotherLeaderIsSkipped() {
+        second.leader = 7;
+        assertThat(id(SnapshotSource.preferringFollower(side))).isEqualTo(-3);
+
+        side.findRestartedMembers();
+
+        assertThat(side.answeringEndpoints()).containsExactly(leader.endpoint(), third.endpoint());
+        assertThat(side.splitWarnings()).singleElement().asString()
+                .startsWith("warning: ignoring " + second.endpoint());
+    }
+
     @Test
     void onlyACorruptAlarmForThisOrAnUnknownMemberCounts() {
         leader.errors = List.of("memberID:1 alarm:NOSPACE ", "memberID:11 alarm:CORRUPT ",

@@ -37,7 +37,7 @@ class WatchesTest {
                 new Credentials("", "", ""));
         source = new Side("source", client, System::nanoTime);
         source.connect();
-        watches = new Watches(1, folder, InstantSource.system());
+        watches = new Watches(Tail.unknownAt(1), folder, InstantSource.system());
     }
 
     @AfterEach
@@ -64,7 +64,7 @@ class WatchesTest {
             }
         };
 
-        watches.follow(source);
+        watches.follow(source, new Continuity(watches.tail()));
         watches.awaitRevision(source, 5);
 
         assertThat(LongStream.rangeClosed(2, 5).mapToObj(watches::read))
@@ -82,7 +82,8 @@ class WatchesTest {
             out.onError(TOO_LARGE.asException());
         };
 
-        assertThatThrownBy(() -> watches.follow(source)).isInstanceOf(NeedsSnapshot.class);
+        assertThatThrownBy(() -> watches.follow(source, new Continuity(watches.tail())))
+                .isInstanceOf(NeedsSnapshot.class);
         assertThat(watches.received()).isLessThan(3);
     }
 
@@ -93,7 +94,7 @@ class WatchesTest {
         for (int count = 0; count < Watches.WATCHES_MAX; count++) {
             assertThat(watches.isFull()).isFalse();
             member.revision = count + 2L;
-            watches.follow(source);
+            watches.follow(source, new Continuity(watches.tail()));
         }
         assertThat(watches.isFull()).isTrue();
         watches.dropTo(2);

@@ -7,6 +7,8 @@ import io.jangada.api.auth.User;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.internal.Users;
 import io.jangada.api.lease.Lease;
+import io.jangada.api.mvcc.Event;
+import io.jangada.api.mvcc.KeyValue;
 import io.jangada.bbolt.BoltReader;
 import io.jangada.bbolt.BoltVisitor;
 import io.jangada.server.apply.internal.Fences;
@@ -58,6 +60,22 @@ public record SnapshotContent(FileChannel file, long bytes) {
         AtomicLong last = new AtomicLong(1);
         history((key, value) -> last.set(key.getLong()));
         return Math.max(last.get(), compactRevision());
+    }
+
+    /** The events of {@code revision} that no compaction has removed. This reads the whole history. */
+    public List<Event> events(long revision) {
+        List<Event> events = new ArrayList<>();
+        history((key, value) -> {
+            boolean isDeletion = SnapshotEdit.isDeletion(key);
+            if (key.getLong() == revision) {
+                events.add(Event.newBuilder()
+                        .setType(isDeletion ? Event.EventType.DELETE : Event.EventType.PUT)
+                        .setKv(KeyValue.parseFrom(value).toBuilder().setModRevision(revision))
+                        .build());
+            }
+        });
+        events.removeIf(event -> event.getKv().getKey().isEmpty()); // Such a row only raises the revision.
+        return events;
     }
 
     /** 0 if the cluster has never compacted. */

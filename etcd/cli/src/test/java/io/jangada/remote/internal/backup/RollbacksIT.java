@@ -1,0 +1,160 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.remote.internal.backup.FaultyDestination.Fault;
+import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.identity.Doubt;
+import io.jangada.remote.internal.identity.Kinship;
+import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.migrate.Route;
+import io.jangada.remote.internal.restore.Moment;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A cluster that seems to have run all the time has another history. */
+class RollbacksIT extends BackupScenario {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void revertedMachineBeginsAChain(boolean isEtcd) throws IOException {
+        use(isEtcd);
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            ModelledSource.Disk older = source.copyDisk();
+            source.put("undone");
+            SourceState undone = source.put("undone too");
+            backUp(route);
+            source.startOn(older);
+            putMany(5);
+            backUp(route);
+
+            assertTwoHistories(undone);
+            assertThat(site.toString()).contains(Doubt.OTHER_KEYS.text());
+        }
+    }
+
+    /* The key is absent from both histories, and the compaction hides whether it was there before. */
+    @Test
+    void compactedDeletionProvesNothing() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            ModelledSource.Disk older = source.copyDisk();
+            source.put("lock");
+            SourceState undone = source.txn(List.of("lock"), List.of(), 0);
+            backUp(route);
+            source.startOn(older);
+            putMany(2);
+            source.compact(undone.revision());
+            putMany(5);
+            backUp(route);
+
+            assertTwoHistories(undone);
+        }
+    }
+
+    /* Only the users differ, and they have the same revision. */
+    @Test
+    void fallenIndexCausesAFullComparison() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            source.put("kept");
+            ModelledSource.Disk older = source.copyDisk();
+            source.addOrDeleteUser("undone");
+            IntStream.range(1, 20).forEach(id -> source.grant(id, ModelledSource.TTL_SECONDS));
+            SourceState undone = source.state();
+            backUp(route);
+            source.startOn(older);
+            source.addOrDeleteUser("other");
+            backUp(route);
+
+            assertTwoHistories(undone);
+        }
+    }
+
+    /* No round sees the source while it is behind, and the proxy resumes the watch at the next revision. */
+    @Test
+    void rollbackBetweenTwoRoundsBehindAProxyEntersNoSegment() throws IOException {
+        use(true);
+        ModelledSource.Disk older = source.copyDisk();
+        try (Route route = new Route(Route.Kind.PROXY, member, folder)) {
+            SourceState undone = source.put("undone");
+            backUp(route);
+            try (SteppedRecorder command = new SteppedRecorder(site, route.side(),
+                    Duration.ofHours(1))) {
+                command.round();
+                source.startOn(older);
+                putMany(5);
+                site.await("the events of the new history",
+                        () -> command.recorder.tip().getRevision() == source.state().revision());
+
+                assertThatThrownBy(command::round).hasMessageContaining(
+                        "may have been rolled back: it no longer has the events up to revision 2");
+                assertThat(command.reconnect()).isFalse();
+                command.recorder.store();
+            }
+            backUp(route);
+
+            assertTwoHistories(undone);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void twentyReconnectionsReadLessThanAHundredthOfTheStore(boolean isEtcd, boolean isCompacted)
+            throws IOException {
+        use(isEtcd);
+        int keyCount = 4_000;
+        String value = "x".repeat(20_000);
+        IntStream.range(0, keyCount).parallel().forEach(i -> member.put("k" + i, value));
+        if (isCompacted) {
+            member.compact(member.side().revision());
+        }
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            backUp(route);
+            try (SteppedRecorder command = new SteppedRecorder(site, route.side(),
+                    Duration.ofHours(1))) {
+                long bytesBefore = route.grpcBytes();
+                for (int i = 0; i < 20; i++) {
+                    route.disconnect();
+                    assertThat(command.reconnect()).isTrue();
+                    command.round();
+                }
+
+                assertThat(route.grpcBytes() - bytesBefore)
+                        .isLessThan((long) keyCount * value.length() / 100);
+            }
+        }
+        assertThat(site.linesWith("saved a snapshot")).isOne();
+    }
+
+    private void use(boolean isEtcd) throws IOException {
+        if (isEtcd) {
+            member.close();
+            member = OneMember.etcd(folder);
+            source = new ModelledSource(member);
+        }
+    }
+
+    private void backUp(Route route) {
+        site.start(List.of(route.endpoint()), Fault.NONE);
+        site.settle(member);
+        site.stopAll();
+    }
+
+    private void putMany(int count) {
+        IntStream.range(0, count).forEach(i -> source.put("kept" + i));
+    }
+
+    private void assertTwoHistories(SourceState undone) throws IOException {
+        List<Chain> chains = site.files.chains();
+        assertThat(chains).as("%s", site).hasSize(2);
+        assertThat(site.restore(new Moment.Latest(), 1).state()).isEqualTo(undone);
+        assertThat(site.restore(new Moment.Latest(), 2).state()).isEqualTo(source.state());
+        assertThat(Kinship.of(chains.getFirst(), chains.getLast())).isEqualTo(Kinship.SAME_ADDRESS);
+    }
+}

@@ -1,0 +1,61 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.mvcc.KeyValue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The source loses revisions that the target has, but seems to have run all the time. The target must keep its history. */
+@Tag("thorough")
+@Tag("moves")
+class RolledBackSourceIT extends TwoClusters {
+    private final Path folder;
+    private final Path olderDisk;
+
+    RolledBackSourceIT(@TempDir Path folder) throws IOException {
+        super(folder);
+        this.folder = folder;
+        olderDisk = etcd.copyDisk();
+        etcd.put("undone", "");
+    }
+
+    @Test
+    void newFollowerRefusesARevertedMachine() throws IOException {
+        List<KeyValue> before = etcd.keys().getKvsList();
+        try (Route route = new Route(Route.Kind.SAME_RUN, etcd, folder)) {
+            caughtUp(command("follow", etcd).through(route).start()).close();
+            rollBackAndPass();
+
+            assertThat(command("follow", etcd).through(route).start().fails())
+                    .contains("different events up to revision 3");
+        }
+        assertThat(jangada.keys().getKvsList()).isEqualTo(before);
+    }
+
+    @Test
+    void followerBehindAProxyReplaysNothingOfTheNewHistory() throws IOException {
+        List<KeyValue> before = etcd.keys().getKvsList();
+        try (Route route = new Route(Route.Kind.PROXY, etcd, folder)) {
+            MoveCommand follower = caughtUp(command("follow", etcd).through(route).start());
+            whileStopped(follower, () -> {
+                rollBackAndPass();
+                route.side().revision();
+            });
+
+            assertThat(follower.fails()).contains("state: DIVERGED");
+        }
+        assertThat(jangada.keys().getKvsList()).isEqualTo(before);
+    }
+
+    private void rollBackAndPass() throws IOException {
+        etcd.startOn(olderDisk);
+        IntStream.range(0, 5).forEach(i -> etcd.put("kept" + i, ""));
+    }
+}

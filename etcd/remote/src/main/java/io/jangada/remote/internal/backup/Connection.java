@@ -1,0 +1,104 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.backup;
+
+import io.jangada.remote.internal.reader.Calls;
+import io.jangada.remote.internal.reader.Continuity;
+import io.jangada.remote.internal.reader.Download;
+import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.SnapshotSource;
+import io.jangada.remote.internal.reader.Tail;
+import io.jangada.server.backup.internal.SnapshotContent;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** The source on the connections for which the chain is proved. For the upkeep's thread, unless a method says otherwise. */
+final class Connection {
+    private static final Duration WATCH_LAG_MAX = Duration.ofSeconds(30);
+
+    private final Job job;
+    private final Side side;
+    private final Continuity continuity;
+    /** Written by the upkeep's thread; read by the command's. */
+    private volatile Set<Long> runs;
+    /** Written by the upkeep's thread; read by the command's. */
+    private volatile boolean isOvertaken;
+    private List<String> splitWarnings = List.of();
+    private boolean mayAskOtherMembers = true;
+    /** The newer chains up to this one belong to other sources. */
+    long checkedChain;
+
+    /** For the command's thread. The watch begins after {@code start}. */
+    Connection(Job job, Side source, Tail start) {
+        this.job = job;
+        runs = source.runs();
+        side = source.fork();
+        continuity = new Continuity(start);
+        warnOfSplit();
+    }
+
+    Side side() {
+        return side;
+    }
+
+    /** Any thread. */
+    Continuity continuity() {
+        return continuity;
+    }
+
+    /** Any thread. */
+    Set<Long> runs() {
+        return runs;
+    }
+
+    /** Whether another command has continued the backup at a place that the next segment will not collide with. Any thread. */
+    boolean isOvertaken() {
+        return isOvertaken;
+    }
+
+    void markOvertaken() {
+        isOvertaken = true;
+    }
+
+    void findRestartedMembers() {
+        side.findRestartedMembers();
+        runs = side.runs();
+        warnOfSplit();
+    }
+
+    private void warnOfSplit() {
+        side.splitWarnings().stream().filter(line -> !splitWarnings.contains(line))
+                .forEach(job::say);
+        splitWarnings = side.splitWarnings();
+    }
+
+    /** Fetches a snapshot, which {@link #provedRevision} must check. */
+    Download download() {
+        return Download.of(
+                mayAskOtherMembers
+                        ? SnapshotSource.preferringFollower(side)
+                        : SnapshotSource.preferringSame(side),
+                job.settings().tempDir(), job.files().progress());
+    }
+
+    /**
+     * The revision of {@code snapshot}. Throws unless the snapshot has the history of the watch.
+     *
+     * <p>This waits until the watch has that revision. The short comparison after a reconnection then covers the snapshot too.
+     */
+    long provedRevision(SnapshotContent snapshot) {
+        long revision = snapshot.revision();
+        if (Tail.unknownAt(revision).plus(snapshot.events(revision))
+                .compareWith(side) == Tail.Match.DIFFERENT) {
+            mayAskOtherMembers = false;
+            throw Calls.notYet("the member sent a snapshot whose revision " + revision
+                    + " the source does not have. Check that all endpoints belong to one cluster");
+        }
+        if (!continuity.awaitRevision(revision, Calls.deadline(WATCH_LAG_MAX))) {
+            throw Calls.notYet(
+                    "the watch of the source has not reached the snapshot's revision " + revision);
+        }
+        continuity.confirmTail(side);
+        return revision;
+    }
+}

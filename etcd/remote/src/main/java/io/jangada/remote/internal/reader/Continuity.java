@@ -1,0 +1,165 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.reader;
+
+import io.grpc.Deadline;
+import io.jangada.api.etcd.ResponseHeader;
+import io.jangada.api.etcd.StatusResponse;
+import io.jangada.api.etcd.WatchResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that the events on one connection belong to one history. A proxy can keep the connection while the cluster behind it is restored,
+ * and then resumes the watch at the next revision, without a word (etcd: watchGrpcStream.run).
+ *
+ * <p>Such a cluster first shows a lower revision, term or index. If it has caught up before anybody asks, the watch has still paused, or
+ * now comes from another member or term. So this class also compares the last event before the longest pauses.
+ *
+ * <p>Thread-safe: one lock, which no call to the cluster holds. gRPC's threads add the events, and any thread may confirm them.
+ */
+public final class Continuity {
+    /** No cluster is restored faster. */
+    static final long PAUSE_MILLIS_MIN = 100;
+    /** Each costs a read. */
+    static final int PAUSES_MAX = 4;
+
+    private record Pause(Tail before, long millis) {}
+
+    private final List<Pause> unconfirmed = new ArrayList<>();
+    /** By member ID. A proxy may ask another member each time, and one that lags is no rollback. */
+    private final Map<Long, StatusResponse> statuses = new HashMap<>();
+    private Tail tail;
+    private ResponseHeader lastHeader = ResponseHeader.getDefaultInstance();
+    private long lastMillis;
+    private @Nullable String rollback;
+    private boolean hasEnded;
+
+    /** For the events after {@code start}. */
+    public Continuity(Tail start) {
+        tail = start;
+    }
+
+    /** The last events that have arrived. */
+    public synchronized Tail tail() {
+        return tail;
+    }
+
+    /** If no event is known or on its way, asks {@code source} for its last ones. The caller has proved that it has this history. */
+    public void maybeReadTail(Side source, Path tempDir) {
+        Tail known = tail();
+        if (known.events().isEmpty() && source.revision() == known.revision()) {
+            Tail read = Tail.read(source, known.revision(), tempDir);
+            synchronized (this) {
+                tail = tail.equals(known) ? read : tail;
+            }
+        }
+    }
+
+    /** Takes the next whole revisions. */
+    synchronized void arrived(WatchResponse response, long millis) {
+        ResponseHeader header = response.getHeader();
+        boolean isSameSender = header.getMemberId() == lastHeader.getMemberId()
+                && header.getRaftTerm() == lastHeader.getRaftTerm();
+        long pauseMillis = isSameSender ? Math.abs(millis - lastMillis) : Long.MAX_VALUE;
+        if (pauseMillis >= PAUSE_MILLIS_MIN) {
+            unconfirmed.add(new Pause(tail.last(), pauseMillis));
+        }
+        if (unconfirmed.size() > PAUSES_MAX) {
+            unconfirmed
+                    .remove(Collections.min(unconfirmed, Comparator.comparingLong(Pause::millis)));
+        }
+        tail = tail.plus(response.getEventsList());
+        lastHeader = header;
+        lastMillis = millis;
+        notifyAll();
+    }
+
+    /** Throws if {@code source} shows a sign of a rollback, now or at an earlier call. Call this once a round. */
+    public void confirm(Side source) {
+        long received = tail().revision();
+        Map<Long, StatusResponse> before = statuses();
+        long revision = source.revision();
+        StatusResponse status = source.freshStatus();
+        StatusResponse last = before.getOrDefault(status.getHeader().getMemberId(), status);
+        requireNoFall("revision", received, revision);
+        requireNoFall("Raft term", last.getRaftTerm(), status.getRaftTerm());
+        requireNoFall("Raft index", last.getRaftIndex(), status.getRaftIndex());
+        synchronized (this) {
+            statuses.put(status.getHeader().getMemberId(), status);
+        }
+        confirmPauses(source);
+    }
+
+    private synchronized Map<Long, StatusResponse> statuses() {
+        return Map.copyOf(statuses);
+    }
+
+    private void requireNoFall(String what, long before, long now) {
+        if (now < before) {
+            noteRollback("its " + what + " has fallen from " + before + " to " + now);
+        }
+    }
+
+    /** The part of {@link #confirm} that concerns the events that have arrived. It makes no call unless the watch has paused. */
+    public void confirmPauses(Side source) {
+        List<Pause> pauses = unconfirmed();
+        pauses.forEach(pause -> requireIn(source, pause.before()));
+        synchronized (this) {
+            unconfirmed.removeAll(pauses);
+            if (rollback != null) {
+                throw Calls.notYet(
+                        "the " + source.name() + " may have been rolled back: " + rollback);
+            }
+        }
+    }
+
+    private synchronized List<Pause> unconfirmed() {
+        return List.copyOf(unconfirmed);
+    }
+
+    /** Like {@link #confirm}, and also compares the last events. */
+    public void confirmTail(Side source) {
+        requireIn(source, tail());
+        confirm(source);
+    }
+
+    private void requireIn(Side source, Tail received) {
+        if (received.compareWith(source) == Tail.Match.DIFFERENT) {
+            noteRollback("it no longer has the events up to revision " + received.revision());
+        }
+    }
+
+    private synchronized void noteRollback(String sign) {
+        rollback = rollback == null ? sign : rollback;
+    }
+
+    /** Whether the events since the last successful {@link #confirm} may belong to another history. */
+    public synchronized boolean isBroken() {
+        return rollback != null;
+    }
+
+    /** Returns whether {@code revision} has arrived by {@code end}, and before {@link #end}. */
+    public synchronized boolean awaitRevision(long revision, Deadline end) {
+        try {
+            while (tail.revision() < revision && !hasEnded && !end.isExpired()) {
+                TimeUnit.NANOSECONDS.timedWait(this, end.timeRemaining(TimeUnit.NANOSECONDS));
+            }
+        } catch (InterruptedException ignored) {
+            throw Calls.interrupted();
+        }
+        return tail.revision() >= revision;
+    }
+
+    /** No more events will arrive. */
+    public synchronized void end() {
+        hasEnded = true;
+        notifyAll();
+    }
+}

@@ -1,0 +1,201 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.remote.internal.reader;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.internal.BackupEvent;
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.mvcc.Event;
+import io.jangada.api.mvcc.KeyValue;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The last events of a history, for the <em>short comparison</em>. Two histories that have diverged differ in all later revisions, unless
+ * their clients happen to write the same. So a few reads tell whether a cluster has this history.
+ *
+ * @param events the oldest first. The last one has {@code revision}; empty if the events are unknown
+ */
+public record Tail(long revision, List<BackupEvent> events) {
+
+    static final int EVENTS_MAX = 16;
+    /* Both limits yield to the last event. Each segment has the keys, and each reconnection reads the values. */
+    static final int KEY_BYTES_MAX = 2 << 10;
+    static final int READ_BYTES_MAX = 16 << 10;
+    private static final int WATCHED_REVISIONS_MAX = 8;
+    private static final Duration WATCH_TIME_MAX = Duration.ofSeconds(2);
+
+    /** The result of a short comparison. */
+    public enum Match {
+        /** The cluster has the last event, and contradicts no other. */
+        EQUAL,
+        /** The cluster has another history. */
+        DIFFERENT,
+        /** The events are unknown, the cluster has compacted them, or the user may not read them. */
+        UNKNOWN
+    }
+
+    public Tail {
+        events = events.isEmpty() || events.getLast().getRevision() != revision
+                ? List.of()
+                : List.copyOf(events);
+    }
+
+    public static Tail unknownAt(long revision) {
+        return new Tail(revision, List.of());
+    }
+
+    public static Tail of(BackupHeader header) {
+        return new Tail(header.getRevision(), header.getLastEventsList());
+    }
+
+    /** Asks {@code side} for its last events. {@code revision} is its current one, because a watch from an older one holds etcd up. */
+    public static Tail read(Side side, long revision, Path tempDir) {
+        if (revision == 1) {
+            return unknownAt(revision);
+        }
+        // A compaction keeps the puts of its own revision. If it drops a deletion, the watch stays silent.
+        Tail tail = unknownAt(Math.max(Math.min(side.compactRevision(), revision - 1),
+                revision - WATCHED_REVISIONS_MAX));
+        Deadline end = Calls.deadline(WATCH_TIME_MAX);
+        try (Changes changes = Changes.watch(side, tail.revision, tempDir)) {
+            while (tail.revision < revision && !end.isExpired()) {
+                for (Changes.Revision next : changes.after(tail.revision, 1, end)) {
+                    tail = tail.plus(next.events());
+                }
+            }
+            return new Tail(revision, tail.events);
+        } catch (NeedsSnapshot ignored) {
+            return unknownAt(revision);
+        }
+    }
+
+    /** The tail after the events of the next whole revisions. */
+    public Tail plus(List<Event> next) {
+        if (next.isEmpty()) {
+            return this;
+        }
+        List<BackupEvent> all = new ArrayList<>(events);
+        for (Event event : next.subList(Math.max(0, next.size() - EVENTS_MAX), next.size())) {
+            if (isOnlyOneOfItsKey(event.getKv(), next)) {
+                all.add(withoutValue(event));
+            } else {
+                all.clear();
+            }
+        }
+        while (all.size() > EVENTS_MAX || (all.size() > 1 && keyBytes(all) > KEY_BYTES_MAX)) {
+            all.removeFirst();
+        }
+        return new Tail(next.getLast().getKv().getModRevision(), all);
+    }
+
+    /* One revision can put and delete a key. No read shows both events, so the tail begins after them. */
+    private static boolean isOnlyOneOfItsKey(KeyValue changed, List<Event> events) {
+        return events.stream().map(Event::getKv)
+                .filter(other -> other.getModRevision() == changed.getModRevision()
+                        && other.getKey().equals(changed.getKey()))
+                .count() == 1;
+    }
+
+    private static int keyBytes(List<BackupEvent> events) {
+        return events.stream().mapToInt(event -> event.getKey().size()).sum();
+    }
+
+    private static BackupEvent withoutValue(Event event) {
+        BackupEvent.Builder kept = BackupEvent.newBuilder().setKey(event.getKv().getKey())
+                .setRevision(event.getKv().getModRevision());
+        return event.getType() == Event.EventType.PUT
+                ? kept.setFingerprint(fingerprint(event.getKv())).build()
+                : kept.build();
+    }
+
+    /* Stored in backups, so it must never change. */
+    private static long fingerprint(KeyValue put) {
+        return Hashing.murmur3_128().newHasher().putLong(put.getCreateRevision())
+                .putLong(put.getVersion()).putLong(put.getLease())
+                .putBytes(put.getValue().asReadOnlyByteBuffer()).hash().asLong();
+    }
+
+    /** Only the last event. */
+    Tail last() {
+        return new Tail(revision, events.subList(Math.max(0, events.size() - 1), events.size()));
+    }
+
+    /** Reads the key of each event from {@code side}, at the event's revision. The newest event comes first. */
+    public Match compareWith(Side side) {
+        if (events.isEmpty()) {
+            return revision == 1 ? Match.EQUAL : Match.UNKNOWN; // Each cluster begins at revision 1, without keys.
+        }
+        if (side.revision() < revision) {
+            return Match.DIFFERENT;
+        }
+        Comparison comparison = new Comparison(side, revision);
+        List<Match> matches = new ArrayList<>();
+        for (BackupEvent event : events.reversed()) {
+            if (comparison.readBytes < READ_BYTES_MAX) {
+                matches.add(comparison.of(event));
+            }
+        }
+        return matches.contains(Match.DIFFERENT) ? Match.DIFFERENT : matches.getFirst();
+    }
+
+    /* The reads of one comparison. They are linearizable, because etcd's grpc-proxy answers serializable ones from its cache. */
+    private static final class Comparison {
+        private final Side side;
+        private final long endRevision;
+        private final Set<ByteString> laterKeys = new HashSet<>();
+        private long readBytes;
+
+        Comparison(Side side, long endRevision) {
+            this.side = side;
+            this.endRevision = endRevision;
+        }
+
+        /* The result of a key's last event outlasts a compaction. */
+        Match of(BackupEvent event) {
+            boolean isLast = laterKeys.add(event.getKey());
+            Optional<RangeResponse> after = read(event, event.getRevision())
+                    .or(() -> isLast ? read(event, endRevision) : Optional.empty());
+            if (after.isEmpty()) {
+                return Match.UNKNOWN;
+            }
+            List<KeyValue> found = after.get().getKvsList();
+            if (event.hasFingerprint()) {
+                return matchIf(found.stream()
+                        .anyMatch(put -> put.getModRevision() == event.getRevision()
+                                && fingerprint(put) == event.getFingerprint()));
+            }
+            // A key is also absent from a history that never had it.
+            return found.isEmpty()
+                    ? read(event, event.getRevision() - 1)
+                            .map(before -> matchIf(before.getKvsCount() > 0)).orElse(Match.UNKNOWN)
+                    : Match.DIFFERENT;
+        }
+
+        private static Match matchIf(boolean isEqual) {
+            return isEqual ? Match.EQUAL : Match.DIFFERENT;
+        }
+
+        private Optional<RangeResponse> read(BackupEvent event, long at) {
+            RangeRequest request = RangeRequest.newBuilder().setKey(event.getKey()).setRevision(at)
+                    .setKeysOnly(!event.hasFingerprint()).build();
+            KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(side.channel())
+                    .withMaxInboundMessageSize(Changes.MESSAGE_BYTES_MAX);
+            Optional<RangeResponse> response = Calls.unless(Status.Code.PERMISSION_DENIED,
+                    () -> Calls.unless(Status.Code.OUT_OF_RANGE, () -> keys.range(request)))
+                    .flatMap(found -> found);
+            readBytes += response.map(RangeResponse::getSerializedSize).orElse(0);
+            return response;
+        }
+    }
+}
