@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.LeaseGrpc;
+import io.jangada.api.etcd.LeaseRevokeRequest;
+import io.jangada.harness.Polling;
 import io.jangada.remote.internal.reader.LeaseReader;
 import io.jangada.remote.internal.reader.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +96,46 @@ class WayBackIT extends TwoClusters {
                 secondsLeft(etcd, 7) + Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds())
                 .isGreaterThanOrEqualTo(3_599);
         assertThat(etcd.rights()).isEqualTo(rights);
+    }
+
+    @Test
+    void switchRenewsTheLeasesInThePause() {
+        grant(etcd, 7, 3_600);
+        move(etcd);
+        follow(jangada).close();
+        List<Long> secondsAtDecision = new ArrayList<>();
+        AtomicLong pauseNanos = new AtomicLong();
+
+        command("switch", jangada).beforeCall(command -> {
+            if (command.says("stopping the writes") && pauseNanos.get() == 0) {
+                Polling.until(() -> "an older lease", Polling.PATIENCE,
+                        () -> secondsLeft(etcd, 7) < 3_596);
+                pauseNanos.set(System.nanoTime());
+            } else if (secondsAtDecision.isEmpty() && jangada.side().followed() != 0) {
+                secondsAtDecision.add(secondsLeft(etcd, 7)
+                        + Duration.ofNanos(System.nanoTime() - pauseNanos.get()).toSeconds());
+            }
+        }).run().succeeds();
+
+        assertThat(secondsAtDecision.getFirst()).isGreaterThanOrEqualTo(3_598);
+    }
+
+    @Test
+    void switchNamesALeaseThatEndsAfterItsDecision() {
+        grant(etcd, 7, 3_600);
+        grant(etcd, 8, 3_600);
+        move(etcd);
+        follow(jangada).close();
+
+        String output = command("switch", jangada).beforeCall(ignored -> {
+            if (jangada.side().followed() != 0 && secondsLeft(etcd, 7) > 0) {
+                LeaseGrpc.newBlockingStub(etcd.asRoot())
+                        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build());
+            }
+        }).run().succeeds();
+
+        assertThat(output).contains("warning: lease 0000000000000007 has ended")
+                .doesNotContain("lease 0000000000000008");
     }
 
     @Test

@@ -1,12 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.migrate;
 
+import com.google.common.collect.Sets;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyRecord;
 import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.remote.internal.output.GoText;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.LeaseReader;
 import io.jangada.remote.internal.reader.Side;
@@ -76,9 +78,20 @@ record Access(Move move) {
             EtcdGuard.restoreWrites(move.target(), move.sourceUsers().all());
         }
         open(move.target(), look.target());
+        if (look.state() == State.DECIDED && !look.target().isJangada()) {
+            reportEndedLeases();
+        }
         if (source.isJangada()) {
             unfence(source, fences);
         }
+    }
+
+    /* The source keeps the leases that it had at the decision. etcd lets them expire if the command stalls or is killed after that. */
+    private void reportEndedLeases() {
+        Sets.difference(LeaseReader.ids(move.source()), LeaseReader.ids(move.target())).stream()
+                .sorted().forEach(id -> move.progress().say("warning: lease " + GoText.lease(id)
+                        + " has ended on the target during the switch, and its keys are deleted."
+                        + " Its holder has lost any lock or leadership"));
     }
 
     /** Undoes all that a move has done to {@code side}, without asking the other cluster. Each lease gets its full time. */

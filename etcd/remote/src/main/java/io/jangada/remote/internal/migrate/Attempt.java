@@ -64,6 +64,7 @@ final class Attempt {
         }
         Target target = move.newTarget();
         retries.await(patience, () -> whatIsMissing(target).map(this::notFollowing));
+        renewLeases();
         new StrandedClients(move).requireLogIns();
         long attempt = access.claim();
         Users users = move.sourceUsers().stamp();
@@ -79,10 +80,18 @@ final class Attempt {
             long begunNanos = System.nanoTime();
             pause(attempt, end -> {
                 catchUp.accept(end);
+                renewLeases();
                 compareRest(target, leases);
             });
             decide.accept(
                     new Pause(attempt, compared, begunNanos, users, leases.shortestTtlSeconds()));
+        }
+    }
+
+    /* "migrate follow" may have been killed. After a renewal in the pause, each lease outlasts the time that its holder was promised. */
+    private void renewLeases() {
+        if (!move.target().isJangada()) {
+            Renewals.renewAll(move.target());
         }
     }
 
