@@ -90,7 +90,9 @@ class BackupOfThreeMembersIT {
             site.awaitLine("warning: ignoring " + c.endpoint());
             site.settle(put(old, site, "discarded"), site::running);
 
+            site.stopAll();
             all.subList(0, 2).forEach(one -> Objects.requireNonNull(servers.remove(one)).close());
+            site.start(all.stream().map(MemberUrls::endpoint).toList(), Fault.NONE);
             long chain = site.settle(put(kept, site, "kept"), site::running).getChain();
 
             assertThat(site.restore(new Moment.Latest(), 1).state().keys())

@@ -10,6 +10,8 @@ import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Kinship;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.migrate.Route;
+import io.jangada.remote.internal.reader.Download;
+import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.time.Duration;
@@ -100,6 +102,24 @@ class RollbacksIT extends BackupScenario {
             backUp(route);
 
             assertTwoHistories(undone);
+        }
+    }
+
+    @Test
+    void snapshotMustFitBothTheSourceAndItsWatch() throws IOException {
+        ModelledSource.Disk shared = source.copyDisk();
+        long revision = source.put("first half").revision();
+        Tail watched = Tail.read(member.side(), revision, folder);
+        try (OneMember twin = member.twin(shared.directory())) {
+            twin.put("second half", "");
+            try (Download snapshot = Download.of(twin.side(), folder, site.files.progress())) {
+                assertThatThrownBy(() -> new Connection(site.job(), member.side(), watched)
+                        .provedRevision(snapshot.content()))
+                        .hasMessageContaining("revision 2 the source does not have");
+                assertThatThrownBy(() -> new Connection(site.job(), twin.side(), watched)
+                        .provedRevision(snapshot.content()))
+                        .hasMessageContaining("no longer has the events up to revision 2");
+            }
         }
     }
 

@@ -49,7 +49,7 @@ class RolledBackSourceIT extends TwoClusters {
                 route.side().revision();
             });
 
-            assertThat(follower.fails()).contains("state: DIVERGED");
+            assertThat(follower.fails()).contains("may have been rolled back", "state: DIVERGED");
         }
         assertThat(jangada.keys().getKvsList()).isEqualTo(before);
     }
