@@ -11,11 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -27,8 +27,8 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
 
     private static final String STATE = "ETCD_INITIAL_CLUSTER_STATE";
     private static final String RETIRED = "jangada-retired";
-    /** The chart has at most seven pods. */
-    private static final String ORDINAL = "-[0-6]";
+    /** The most members that the chart allows. */
+    private static final int PODS_MAX = 7;
     private static final String PODS = "pods";
     private static final String CLAIMS = "persistentvolumeclaims";
 
@@ -52,13 +52,22 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
     }
 
     /**
-     * The claims of the members' volumes, in order. A StatefulSet finds a claim by its name, and one that was made by hand may have no labels.
-     * One request gives them as they were at one moment.
+     * The claims of the members' volumes, in order, as they were at one moment. A StatefulSet finds a claim by its name, and one that was
+     * made by hand may have no labels. The namespace may have thousands of other claims, so each request asks for one name. Unlike a get,
+     * a list can read at the version of an earlier list (Kubernetes API Concepts, "Semantics for get and list").
      */
     List<Release.Claim> claims() throws IOException {
-        return numbered(api.get(path(CLAIMS)).list("items").stream(), "data-" + name)
-                .map(ReleaseObjects::claim)
-                .sorted(Comparator.comparingInt(Release.Claim::ordinal)).toList();
+        List<Release.Claim> claims = new ArrayList<>();
+        String moment = "";
+        for (int ordinal = 0; ordinal < PODS_MAX; ordinal++) {
+            Fields found = api.get(
+                    path(CLAIMS) + "?fieldSelector=" + encode("metadata.name=" + claimName(ordinal))
+                            + moment);
+            found.list("items").forEach(claim -> claims.add(claim(claim)));
+            moment = "&resourceVersionMatch=Exact&resourceVersion="
+                    + encode(found.text("metadata", "resourceVersion"));
+        }
+        return claims;
     }
 
     /** Before the installation, a release has no replicas. */
@@ -77,7 +86,8 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
                 .anyMatch(
                         pod -> List.of("Pending", "Running").contains(pod.text("status", "phase")));
         List<Release.Claim> claims = claims();
-        List<Release.Pod> pods = numbered(pods("jangada"), name).map(pod -> pod(pod, set)).toList();
+        List<Release.Pod> pods = pods("jangada").filter(this::isMemberPod)
+                .map(pod -> pod(pod, set)).toList();
         return new Release(set.number("spec", "replicas"), pods, claims, isFounded, isShrinking);
     }
 
@@ -100,19 +110,19 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
         return Integer.parseInt(numbered.substring(numbered.lastIndexOf('-') + 1));
     }
 
-    private static Stream<Fields> numbered(Stream<Fields> objects, String prefix) {
-        return objects
-                .filter(object -> object.text("metadata", "name")
-                        .matches(Pattern.quote(prefix) + ORDINAL));
+    private boolean isMemberPod(Fields pod) {
+        return IntStream.range(0, PODS_MAX).mapToObj(this::podName)
+                .anyMatch(pod.text("metadata", "name")::equals);
     }
 
     private Stream<Fields> pods(String application) throws IOException {
         String labels = "app.kubernetes.io/instance=" + name + ",app.kubernetes.io/name="
                 + application;
-        return api
-                .get(path(PODS) + "?labelSelector="
-                        + URLEncoder.encode(labels, StandardCharsets.UTF_8))
-                .list("items").stream();
+        return api.get(path(PODS) + "?labelSelector=" + encode(labels)).list("items").stream();
+    }
+
+    private static String encode(String parameter) {
+        return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
     }
 
     /** Helm leaves the new key alone, since the chart does not have it. */
@@ -134,7 +144,7 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
     void evict(Release.Pod pod) throws IOException {
         api.send("POST", path(pod) + "/eviction",
                 Map.of("apiVersion", "policy/v1", "kind", "Eviction",
-                        "metadata", Map.of("name", name + "-" + pod.ordinal()), "deleteOptions",
+                        "metadata", Map.of("name", podName(pod.ordinal())), "deleteOptions",
                         only(pod.uid())));
     }
 
@@ -151,6 +161,14 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
         return Map.of("preconditions", Map.of("uid", uid));
     }
 
+    private String podName(int ordinal) {
+        return name + "-" + ordinal;
+    }
+
+    private String claimName(int ordinal) {
+        return "data-" + podName(ordinal);
+    }
+
     private String setPath() {
         return "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name;
     }
@@ -160,11 +178,11 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
     }
 
     private String path(Release.Pod pod) {
-        return path(PODS) + "/" + name + "-" + pod.ordinal();
+        return path(PODS) + "/" + podName(pod.ordinal());
     }
 
     private String path(Release.Claim claim) {
-        return path(CLAIMS) + "/data-" + name + "-" + claim.ordinal();
+        return path(CLAIMS) + "/" + claimName(claim.ordinal());
     }
 
     private String path(String resource) {

@@ -1,19 +1,24 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.chart;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.jangada.harness.FreePorts;
 import io.jangada.network.tls.TestAuthority;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
@@ -21,8 +26,10 @@ import javax.net.ssl.SSLContext;
 final class StandInApi implements AutoCloseable {
     private final Path account;
     private final HttpsServer server;
-    /** The test writes it; the server's thread reads it. */
-    private volatile int replicas = 1;
+    /** The number of replicas at each resource version. The test appends to it; the server's thread reads it. */
+    private final List<Integer> versions = new CopyOnWriteArrayList<>(List.of(1));
+    /** The test writes it; the server's thread runs it. */
+    private volatile Runnable afterRequest = () -> {};
 
     /** Writes the files of a service account to {@code account}. */
     StandInApi(Path account) throws Exception {
@@ -40,17 +47,30 @@ final class StandInApi implements AutoCloseable {
                 .create(new InetSocketAddress("localhost", FreePorts.reserve(1).getFirst()), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         serve("/apis/apps/v1/namespaces/shop/statefulsets/db",
-                () -> Map.of("spec", Map.of("replicas", replicas)));
-        serve("/api/v1/namespaces/shop/persistentvolumeclaims", () -> Map.of("items",
-                Stream.concat(Stream.of("data-db-2-6"),
-                        IntStream.range(0, replicas).mapToObj(i -> "data-db-" + i))
-                        .map(name -> Map.of("metadata", Map.of("name", name, "uid", name)))
-                        .toList()));
+                query -> Map.of("spec", Map.of("replicas", versions.getLast())));
+        serve("/api/v1/namespaces/shop/persistentvolumeclaims", this::claims);
         server.start();
     }
 
     void scale(int count) {
-        replicas = count;
+        versions.add(count);
+    }
+
+    void afterEachRequest(Runnable action) {
+        afterRequest = action;
+    }
+
+    /** Like a namespace with too many claims, it lists only single names. */
+    private Object claims(Map<String, String> query) {
+        String name = requireNonNull(query.get("fieldSelector")).replace("metadata.name=", "");
+        int version = "Exact".equals(query.get("resourceVersionMatch"))
+                ? Integer.parseInt(requireNonNull(query.get("resourceVersion")))
+                : versions.size();
+        return Map.of("metadata", Map.of("resourceVersion", Integer.toString(version)), "items",
+                IntStream.range(0, versions.get(version - 1)).mapToObj(i -> "data-db-" + i)
+                        .filter(name::equals)
+                        .map(found -> Map.of("metadata", Map.of("name", found, "uid", found)))
+                        .toList());
     }
 
     /** The variables of a pod with {@code volume}. */
@@ -61,12 +81,16 @@ final class StandInApi implements AutoCloseable {
                 Integer.toString(server.getAddress().getPort()));
     }
 
-    private void serve(String path, Supplier<Object> body) {
+    private void serve(String path, Function<Map<String, String>, Object> answer) {
         server.createContext(path, call -> {
             try (call) {
+                Map<String, String> query = new HashMap<>();
+                new QueryStringDecoder(call.getRequestURI()).parameters()
+                        .forEach((name, values) -> query.put(name, values.getFirst()));
+                String body = new Gson().toJson(answer.apply(query));
+                afterRequest.run();
                 call.sendResponseHeaders(200, 0);
-                call.getResponseBody()
-                        .write(new Gson().toJson(body.get()).getBytes(StandardCharsets.UTF_8));
+                call.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
             }
         });
     }
