@@ -44,6 +44,9 @@ metadata:
   labels:
     app.kubernetes.io/name: jangada
     app.kubernetes.io/instance: "jangada"
+  annotations:
+    # The restore values of the installation. An upgrade refuses others.
+    jangada-restore: "{}"
 data:
   ETCD_INITIAL_CLUSTER: "jangada-0=http://jangada-0.jangada-members.default.svc.cluster.local:2380,jangada-1=http://jangada-1.jangada-members.default.svc.cluster.local:2380,jangada-2=http://jangada-2.jangada-members.default.svc.cluster.local:2380"
 

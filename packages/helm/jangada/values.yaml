@@ -85,7 +85,8 @@ s3:
   # A secret with ca.crt, if a private CA has signed the store's certificate.
   caSecret: ""
 
-# Only "helm install" reads these. Without fromMember, claimName or s3Url, the release continues with its old volumes, or starts empty.
+# Only an installation restores. An upgrade accepts the installation's values or none, and refuses all others.
+# Without fromMember, claimName or s3Url, the release continues with its old volumes, or starts empty.
 restore:
   # After the loss of a majority: the ordinal of the pod whose volume has survived, such as 2 for jangada-2.
   fromMember: null

@@ -78,13 +78,3 @@ resources:
   requests:
     storage: {{ toJson .Values.storage.size }}
 {{- end }}
-
-{{/* The ordinal in restore.fromMember, as text; empty if it is not set. */}}
-{{- define "jangada.survivor" -}}
-{{- if not (kindIs "invalid" (.Values.restore).fromMember) }}{{ int .Values.restore.fromMember }}{{ end }}
-{{- end }}
-
-{{/* Not empty if the cluster begins, or began, with a backup or a surviving volume. */}}
-{{- define "jangada.isRestored" -}}
-{{- if or (.Values.restore).claimName (.Values.restore).s3Url (include "jangada.survivor" .) }}true{{ end }}
-{{- end }}

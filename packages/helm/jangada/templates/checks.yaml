@@ -1,5 +1,5 @@
 {{- /*
-Refuses what values.schema.json cannot see. Makes no object.
+Refuses what values.schema.json cannot see. Makes no object. restore-checks.yaml checks the restore values.
 
 With --reuse-values, Helm takes the defaults of the installed chart. So all templates must do without the values that an earlier chart
 lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResources and runAsUser.
@@ -30,24 +30,6 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- if and (.Values.s3 | default dict | values | compact) (not (.Values.continuousBackup).s3Url) (not (.Values.restore).s3Url) }}
 {{- fail "the values in s3 need continuousBackup.s3Url or restore.s3Url" }}
 {{- end }}
-{{- $survivor := include "jangada.survivor" . }}
-{{- with .Values.restore }}
-{{- if $survivor }}
-{{- if or .claimName .s3Url .at .file .directory }}
-{{- fail "set either restore.fromMember or the values that name a backup, not both" }}
-{{- end }}
-{{- else if and .at .file }}
-{{- fail "set either restore.at for a continuous backup, or restore.file for a snapshot, not both" }}
-{{- else if and (or .s3Url .directory) (not .at) }}
-{{- fail "restore.s3Url and restore.directory need restore.at: a time, a revision, or latest" }}
-{{- else if and .at (not .claimName) (not .s3Url) }}
-{{- fail "restore.at needs restore.claimName or restore.s3Url" }}
-{{- else if and .directory (not .claimName) }}
-{{- fail "restore.directory needs restore.claimName" }}
-{{- else if and (or .file .flags) (not .claimName) (not .s3Url) }}
-{{- fail "restore.file and restore.flags need restore.claimName" }}
-{{- end }}
-{{- end }}
 
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $container := $installed | dig "spec" "template" "spec" "containers" (list dict) | first }}
@@ -55,7 +37,7 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- if regexMatch "^--?force-new-cluster($|=(1|t|T))" $flag }}
 {{- fail (printf "flags has %q, which would make each pod a cluster of its own: to continue from one volume, install with restore.fromMember" $flag) }}
 {{- end }}
-{{- if and $survivor $.Release.IsInstall (regexMatch "^--?(data|wal)-dir($|=)" $flag) }}
+{{- if and (include "jangada.survivor" $) $.Release.IsInstall (regexMatch "^--?(data|wal)-dir($|=)" $flag) }}
 {{- fail (printf "flags has %q, but restore.fromMember finds the data only in the chart's default data directory" $flag) }}
 {{- end }}
 {{- /* A release that already runs with such a flag keeps it. */}}
@@ -74,35 +56,5 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- $isEarlier := or (not .spec.template.spec.serviceAccountName) (regexMatch ":0[.][1-5][.]0" $container.image) }}
 {{- if and $isEarlier .spec.replicas (ne (int .spec.replicas) (int $.Values.members)) (not ($config.data).ETCD_INITIAL_CLUSTER_STATE) }}
 {{- fail (printf "members cannot change from %v to %v before a rollout job has confirmed that the cluster exists: first upgrade with members=%v, then change members in a second upgrade" .spec.replicas $.Values.members .spec.replicas) }}
-{{- end }}
-{{- end }}
-
-{{- if and .Release.IsInstall (include "jangada.isRestored" .) }}
-{{- if $survivor }}
-{{- if ge (int $survivor) (int .Values.members) }}
-{{- fail (printf "restore.fromMember is %s, but must be below members, which is %v: install with more members, and lower the number afterwards" $survivor .Values.members) }}
-{{- end }}
-{{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-%s" .Release.Name $survivor) }}
-{{- if not $claim }}
-{{- fail (printf "restore.fromMember is %s, but Helm finds no claim data-%s-%s; a restore needs \"helm install\" with access to the cluster" $survivor .Release.Name $survivor) }}
-{{- end }}
-{{- if lookup "v1" "Pod" .Release.Namespace (printf "%s-%s" .Release.Name $survivor) }}
-{{- fail (printf "the pod %s-%s still exists: wait until it has stopped" .Release.Name $survivor) }}
-{{- end }}
-{{- else if .Values.restore.s3Url }}
-{{- /* Argo CD would restore in each sync. It has no access, so its lookup returns nothing, not even a list without items. */}}
-{{- if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "") }}
-{{- fail "a restore needs \"helm install\" with access to the cluster" }}
-{{- end }}
-{{- else if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace .Values.restore.claimName) }}
-{{- fail (printf "restore.claimName is %q, but Helm finds no such claim; a restore needs \"helm install\" with access to the cluster" .Values.restore.claimName) }}
-{{- end }}
-{{- range without (include "jangada.membersMax" . | int | until | toStrings) $survivor }}
-{{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%s" $.Release.Name .) }}
-{{- if $survivor }}
-{{- fail (printf "restore.fromMember continues from one volume, but the claim %s exists too. If a majority of the volumes is intact, install without restore.fromMember. Otherwise delete that claim" .metadata.name) }}
-{{- end }}
-{{- fail (printf "a restore needs new volumes, but the claim %s exists: delete it, or give the release a different name" .metadata.name) }}
-{{- end }}
 {{- end }}
 {{- end }}

@@ -7,6 +7,9 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   labels:
     {{- include "jangada.labels" . | nindent 4 }}
+  annotations:
+    # The restore values of the installation. An upgrade refuses others.
+    jangada-restore: {{ include "jangada.restoreRecord" . | quote }}
 data:
   ETCD_INITIAL_CLUSTER: {{ include "jangada.initialCluster" . | quote }}
   {{- if include "jangada.isRestored" . }}

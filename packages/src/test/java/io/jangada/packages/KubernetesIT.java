@@ -21,6 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 class KubernetesIT {
     /** The last release whose chart has no rollout job. */
     private static final String WITHOUT_ROLLOUT_JOB = "33288d1efd4a060134ee1a4f771954b81d1079c1";
+    /** The last release whose chart does not record the restore values. */
+    private static final String WITHOUT_RESTORE_RECORD = "b4736f4c3f506a2424c6aeb337231511a3216477";
+    private static final String UPGRADE = "helm upgrade --install jangada chart.tgz --no-hooks";
+    private static final String NOTICE = "This upgrade has restored nothing";
 
     private ControlPlane plane;
 
@@ -57,7 +61,9 @@ class KubernetesIT {
         createClaim(namespace, "backups");
         namespace.run(restore);
         createClaim(namespace, "data-jangada-2");
-        assertThat(namespace.run(1, restore)).contains("the claim data-jangada-2 exists");
+        assertKeepsTheVolumes(namespace.run(1, restore), "data-jangada-2");
+        assertKeepsTheVolumes(namespace.run(1, restore + ",restore.claimName=gone"),
+                "data-jangada-2");
     }
 
     @Test
@@ -68,20 +74,80 @@ class KubernetesIT {
         assertThat(namespace.run(1, install)).contains("no claim data-jangada-2");
         createClaim(namespace, "data-jangada-2");
         namespace.run(install);
-        createClaim(namespace, "data-jangada-0");
-        assertThat(namespace.run(1, install)).contains("the claim data-jangada-0 exists too");
         namespace.run("kubectl label namespace survivor pod-security.kubernetes.io/enforce-");
         namespace.run("kubectl create serviceaccount default");
         namespace.run("kubectl run jangada-2 --image=none");
         assertThat(namespace.run(1, install)).contains("the pod jangada-2 still exists");
+        createClaim(namespace, "data-jangada-0");
+        assertKeepsTheVolumes(namespace.run(1, install), "data-jangada-0");
+        assertKeepsTheVolumes(namespace.run(1, install + ",members=1"), "data-jangada-0");
+    }
+
+    private static void assertKeepsTheVolumes(String refusal, String claim) {
+        assertThat(refusal).contains(claim, "install without the restore values")
+                .doesNotContainIgnoringCase("delet");
+    }
+
+    @Test
+    void anUpgradeAcceptsOnlyTheRestoreValuesOfTheInstallation(@TempDir Path folder)
+            throws Exception {
+        var namespace = withChart("recorded", folder);
+        createClaim(namespace, "backups");
+        Files.writeString(folder.resolve("left.yaml"),
+                "restore: {claimName: backups, at: 12345678, flags: []}");
+        assertThat(namespace.run(UPGRADE + " --set restore.claimName=backups,restore.at=12345678"))
+                .doesNotContain(NOTICE);
+
+        assertThat(namespace.run(UPGRADE + " --reuse-values")).contains(NOTICE);
+        assertThat(namespace.run(UPGRADE + " --reset-values")).doesNotContain(NOTICE);
+        assertThat(namespace.run(UPGRADE + " --values left.yaml")).contains(NOTICE);
+        namespace.run(UPGRADE + " --values left.yaml --dry-run=client");
+        for (String other : List.of("restore.claimName=backups", "restore.fromMember=0",
+                "restore.claimName=backups,restore.at=latest")) {
+            assertThat(namespace.run(1, UPGRADE + " --set " + other))
+                    .contains("installed with {\"at\":12345678,\"claimName\":\"backups\"}",
+                            "upgrade without the restore values")
+                    .doesNotContainIgnoringCase("delet");
+        }
+    }
+
+    @Test
+    void anUpgradeRefusesToRestoreOverARunningRelease(@TempDir Path folder) throws Exception {
+        var namespace = withChart("running", folder);
+        namespace.run(UPGRADE);
+
+        assertThat(namespace.run(1, UPGRADE + " --set restore.claimName=backups"))
+                .contains("installed with none");
+    }
+
+    @Test
+    void anUpgradeRefusesToRepeatAFailedRestore(@TempDir Path folder) throws Exception {
+        var namespace = withChart("failed", folder);
+        createClaim(namespace, "backups");
+        String restore = "helm upgrade --install jangada chart.tgz --timeout 1s --set restore.claimName=backups";
+        assertThat(namespace.run(1, restore)).contains("failed pre-install");
+
+        assertThat(namespace.run(1, restore)).contains("cannot repeat a failed restore")
+                .doesNotContainIgnoringCase("delet");
+    }
+
+    @Test
+    void aReleaseWithoutARecordKeepsItsRestoreValues(@TempDir Path folder) throws Exception {
+        var namespace = withChart("unrecorded", folder);
+        createClaim(namespace, "backups");
+        archiveEarlierChart(WITHOUT_RESTORE_RECORD, folder);
+        namespace.run(
+                "helm install jangada earlier.tgz --no-hooks --set restore.claimName=backups");
+
+        assertThat(namespace.run(UPGRADE + " --reuse-values")).contains(NOTICE);
+        assertThat(namespace.run(1, UPGRADE + " --reuse-values --set restore.file=other.db"))
+                .contains("an upgrade cannot restore");
     }
 
     @Test
     void helmRefusesToScaleAChartWithoutARolloutJob(@TempDir Path folder) throws Exception {
         var namespace = withChart("earlier", folder);
-        Programs.run("git", "-C", "..", "archive", "--format=tgz",
-                "--output=" + folder.resolve("earlier.tgz"),
-                WITHOUT_ROLLOUT_JOB + ":packages/helm");
+        archiveEarlierChart(WITHOUT_ROLLOUT_JOB, folder);
         namespace.run("helm install jangada earlier.tgz");
         String upgrade = "helm upgrade jangada chart.tgz --reuse-values --no-hooks";
 
@@ -105,13 +171,19 @@ class KubernetesIT {
         Files.writeString(folder.resolve("objects.yaml"), yaml);
         namespace.run("kubectl create --dry-run=server -f objects.yaml");
         assertThat(yaml).contains("ETCD_INITIAL_CLUSTER_STATE: existing\n").containsSubsequence(
-                "name: jangada-restore", "\"account\"", "s3://b/old", "--at=12345678", "\"keys\"",
+                "name: jangada-restore", "\"account\"", "s3://b/old",
+                "--at=12345678", "\"keys\"",
                 "JANGADA_S3_REGION", "\"ca\"");
     }
 
     private Namespace withChart(String name, Path folder) throws Exception {
         Files.copy(Built.file(".tgz"), folder.resolve("chart.tgz"));
         return Namespace.create(plane, name, folder);
+    }
+
+    private static void archiveEarlierChart(String commit, Path folder) throws Exception {
+        Programs.run("git", "-C", "..", "archive", "--format=tgz",
+                "--output=" + folder.resolve("earlier.tgz"), commit + ":packages/helm");
     }
 
     private static void createClaim(Namespace namespace, String name) throws Exception {

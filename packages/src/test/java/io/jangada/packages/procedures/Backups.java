@@ -17,10 +17,13 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
     private static final String SECURED = "--set tls.clientSecret=tls,tls.peerSecret=tls,auth.rootSecret=root";
     private static final String CONTINUOUS = ",continuousBackup.claimName=backups";
     private static final String IN_BACKUP_POD = "kubectl exec deployment/jangada-continuous-backup -- ";
+    /** It has the labels of the members' claims, and must outlive a restore all the same. */
     private static final String CLAIM = """
             apiVersion: v1
             kind: PersistentVolumeClaim
-            metadata: {name: backups}
+            metadata:
+              name: backups
+              labels: {app.kubernetes.io/name: jangada, app.kubernetes.io/instance: jangada}
             spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
             """;
     private static final String S3_URL = "http://" + Nodes.TEST_ADDRESS + ":8333";
@@ -80,6 +83,8 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
     void restoreTheNewestSnapshot(long revision) throws Exception {
         assertThat(release.restore(1, restoring() + SECURED + ",restore.file=missing.db", revision))
                 .contains("failed pre-install");
+        assertThat(terminal.run(1, Release.UPGRADE + "--install --set restore.file="))
+                .contains("an upgrade cannot repeat a failed restore");
         assertThat(cluster.pods()).isEmpty();
 
         release.restore(0, restoring() + SECURED + CONTINUOUS
@@ -94,6 +99,9 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
     }
 
     void restoreAnEarlierChain(long revision) throws Exception {
+        assertThat(release.restore(1, restoring() + SECURED + ",restore.at=latest", revision))
+                .contains("failed pre-install", "--chain");
+
         release.restore(0,
                 restoring() + SECURED + ",members=1,restore.directory=jangada,restore.at="
                         + revision

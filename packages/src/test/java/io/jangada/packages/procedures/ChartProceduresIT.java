@@ -90,6 +90,7 @@ class ChartProceduresIT {
             var reinstalls = new Reinstalls(release);
             reinstalls.afterATooLargeInstall();
             reinstalls.fromTheLastVolume();
+            reinstalls.afterAnUninstallByMistake();
             reinstalls.loseAllVolumes();
         }
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.jangada.packages.Http;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
 /** Installs a release over the volumes of an earlier one. All procedures but the first two begin with three members. */
@@ -88,6 +90,28 @@ record Reinstalls(Release release, Terminal terminal, Cluster cluster) {
         cluster.requireReady(2);
         terminal.run(Page.block("image.tag=VERSION").replace("VERSION", "b"));
         release.verify("upgrade the image", 3, "b");
+    }
+
+    /** The release was installed with {@code restore.fromMember}. */
+    void afterAnUninstallByMistake() throws Exception {
+        Files.writeString(terminal.file("values.yaml"), "restore: {fromMember: 2}\n",
+                StandardOpenOption.APPEND);
+        String reinstall = Page.block("restore=null");
+        release.uninstall();
+        assertThat(terminal.run(1, Release.INSTALL)).contains("install without the restore values");
+        terminal.run(reinstall);
+        release.verify("reinstall a restored release that was uninstalled by mistake", 3, "a");
+
+        terminal.run("helm uninstall jangada --keep-history --wait");
+        terminal.run(reinstall);
+        release.verify("reinstall a release whose history was kept", 3, "a");
+
+        terminal.run("helm uninstall jangada --keep-history --wait");
+        terminal.run(1, "helm rollback jangada 1 --timeout 10s");
+        assertThat(terminal.run("helm status jangada")).contains("pending-rollback");
+        terminal.run("helm uninstall jangada");
+        terminal.run(reinstall);
+        release.verify("reinstall after a rollback of an uninstalled release", 3, "a");
     }
 
     private long lastTerm(int ordinal) throws Exception {

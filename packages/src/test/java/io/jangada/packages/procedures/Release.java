@@ -119,7 +119,8 @@ final class Release implements AutoCloseable {
     }
 
     List<JsonNode> claims() throws IOException, InterruptedException {
-        return terminal.list("api/v1", "persistentvolumeclaims", Pod.MEMBERS);
+        return terminal.list("api/v1", "persistentvolumeclaims", Pod.MEMBERS).stream()
+                .filter(claim -> claim.at("/metadata/name").asText().startsWith("data-")).toList();
     }
 
     /** Ends a procedure: {@linkplain Cluster#check checks the cluster}, and that no pod crashed and no claim is left over. Then counts it. */
