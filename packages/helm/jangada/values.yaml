@@ -111,6 +111,13 @@ jobResources:
   limits:
     memory: 256Mi
 
+# More labels and annotations for the pods of the members and of the continuous backup. A change restarts these pods.
+podLabels: {}
+podAnnotations: {}
+# The same for the pods of the jobs. A service mesh's sidecar can keep a job from ending, so turn it off here.
+jobPodLabels: {}
+jobPodAnnotations: {}
+
 # More flags for each member, such as --auto-compaction-retention=1h. The chart refuses those that are meant for one member.
 flags: []
 

@@ -32,6 +32,18 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- with coalesce .Values.runAsUser $installed $usual }}{{ int64 . }}{{ end }}
 {{- end }}
 
+{{/* Takes a list: the chart's labels as text, and the user's labels and annotations. */}}
+{{- define "jangada.podMetadata" -}}
+labels:
+  {{- first . | nindent 2 }}
+  {{- range $key, $value := index . 1 }}
+  {{ quote $key }}: {{ quote $value }}
+  {{- end }}
+{{- with index . 2 }}
+annotations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
 {{/* What all pods have in common. */}}
 {{- define "jangada.pod" -}}
 # Their variables, such as JANGADA_PORT, look like flags.

@@ -4,6 +4,12 @@ app.kubernetes.io/name: jangada-{{ last . }}
 app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 {{- end }}
 
+{{/* Takes a list: the context, and the job's task. */}}
+{{- define "jangada.jobPodMetadata" -}}
+{{- $values := (first .).Values }}
+{{- include "jangada.podMetadata" (list (include "jangada.jobLabels" .) $values.jobPodLabels $values.jobPodAnnotations) }}
+{{- end }}
+
 {{/* The beginning of a job's name. Kubernetes allows 63 characters for a Job, and 52 for a CronJob. */}}
 {{- define "jangada.jobPrefix" -}}
 {{- if le (len .Release.Name) 45 }}{{ .Release.Name }}{{ else }}{{ trunc 37 .Release.Name }}{{ sha256sum .Release.Name | trunc 8 }}{{ end }}
@@ -63,8 +69,7 @@ volumeMounts:
 {{- /* In the first sync of Argo CD, the shrink job may run before the secrets exist. It needs none then. */}}
 {{- $top := set (pick (first .) "Values" "Release" "Chart" "Capabilities") "IsEarly" (eq (last .) "shrink") -}}
 metadata:
-  labels:
-    {{- include "jangada.jobLabels" . | nindent 4 }}
+  {{- include "jangada.jobPodMetadata" . | nindent 2 }}
 spec:
   restartPolicy: OnFailure
   serviceAccountName: {{ $top.Release.Name }}-rollout

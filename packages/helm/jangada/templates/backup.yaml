@@ -18,8 +18,7 @@ spec:
       activeDeadlineSeconds: 3600
       template:
         metadata:
-          labels:
-            {{- include "jangada.jobLabels" (list . "backup") | nindent 12 }}
+          {{- include "jangada.jobPodMetadata" (list . "backup") | nindent 10 }}
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false

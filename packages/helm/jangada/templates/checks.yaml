@@ -2,7 +2,7 @@
 Refuses what values.schema.json cannot see. Makes no object. restore-checks.yaml checks the restore values.
 
 With --reuse-values, Helm takes the defaults of the installed chart. So all templates must do without the values that an earlier chart
-lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResources and runAsUser.
+lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResources, runAsUser, and the pods' labels and annotations.
 */}}
 {{- if or (gt (len .Release.Name) 52) (contains "." .Release.Name) }}
 {{- fail (printf "the release is called %q, but Kubernetes allows its StatefulSet at most 52 characters, and no dot: choose a different release name" .Release.Name) }}
@@ -29,6 +29,11 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- end }}
 {{- if and (.Values.s3 | default dict | values | compact) (not (.Values.continuousBackup).s3Url) (not (.Values.restore).s3Url) }}
 {{- fail "the values in s3 need continuousBackup.s3Url or restore.s3Url" }}
+{{- end }}
+{{- range $name, $labels := pick .Values.AsMap "podLabels" "jobPodLabels" }}
+{{- range $key, $_ := pick ($labels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
+{{- fail (printf "%s has %q, but the chart selects its pods by that label: remove it" $name $key) }}
+{{- end }}
 {{- end }}
 
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}

@@ -22,8 +22,7 @@ spec:
       {{- $labels | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- $labels | nindent 8 }}
+      {{- include "jangada.podMetadata" (list $labels .Values.podLabels .Values.podAnnotations) | nindent 6 }}
     spec:
       automountServiceAccountToken: false
       {{- include "jangada.s3Account" $s3 | indent 6 }}

@@ -39,8 +39,7 @@ spec:
   backoffLimit: 0
   template:
     metadata:
-      labels:
-        {{- include "jangada.jobLabels" (list . "restore") | nindent 8 }}
+      {{- include "jangada.jobPodMetadata" (list . "restore") | nindent 6 }}
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false

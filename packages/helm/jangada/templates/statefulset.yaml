@@ -22,8 +22,7 @@ spec:
       {{- include "jangada.labels" . | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- include "jangada.labels" . | nindent 8 }}
+      {{- include "jangada.podMetadata" (list (include "jangada.labels" .) .Values.podLabels .Values.podAnnotations) | nindent 6 }}
     spec:
       serviceAccountName: {{ .Release.Name }}-member
       # The API server fills each of these two from the other. So a rollback can remove the account only if the chart owns both.

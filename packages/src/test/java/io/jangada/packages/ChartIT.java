@@ -4,6 +4,7 @@ package io.jangada.packages;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
@@ -13,6 +14,7 @@ import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1Deployment;
 import io.kubernetes.client.openapi.models.V1Job;
+import io.kubernetes.client.openapi.models.V1JobTemplateSpec;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import io.kubernetes.client.openapi.models.V1Volume;
@@ -115,6 +117,27 @@ class ChartIT {
         assertThat(pod.getVolumes()).map(V1Volume::getName).containsExactly("tmp", "client", "s3");
     }
 
+    @Test
+    void eachPodGetsTheLabelsAndAnnotationsOfItsKind() throws Exception {
+        String yaml = Chart.yaml("podLabels.mesh=on", "podAnnotations.note=stays",
+                "jobPodLabels.mesh=off", "jobPodAnnotations.note=ends", "backup.claimName=b",
+                "backup.schedule=@daily", "continuousBackup.claimName=c");
+
+        assertThat(Chart.objects(yaml))
+                .filteredOn(one -> one instanceof V1StatefulSet || one instanceof V1Deployment)
+                .extracting("spec.template.metadata.labels.mesh",
+                        "spec.template.metadata.annotations.note")
+                .hasSize(2).containsOnly(tuple("on", "stays"));
+        assertThat(Chart.objects(yaml))
+                .map(one -> one instanceof V1CronJob job
+                        ? requireNonNull(job.getSpec()).getJobTemplate()
+                        : one)
+                .filteredOn(one -> one instanceof V1Job || one instanceof V1JobTemplateSpec)
+                .extracting("spec.template.metadata.labels.mesh",
+                        "spec.template.metadata.annotations.note")
+                .hasSize(3).containsOnly(tuple("off", "ends"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             TLS: {clientSecret: mine}            | TLS
@@ -137,6 +160,9 @@ class ChartIT {
             continuousBackup: {s3Url: "s3://b", claimName: b} | not both
             continuousBackup: {flags: [--keep=1d]}            | needs continuousBackup.claimName
             s3: {credentialsSecret: keys}                     | need continuousBackup.s3Url
+            podLabels: {app.kubernetes.io/name: etcd}         | podLabels has "app.kubernetes.io/name"
+            jobPodLabels: {app.kubernetes.io/instance: a}     | jobPodLabels has "app.kubernetes.io/instance"
+            jobPodAnnotations: {inject: false}                | inject
             flags: [--force-new-cluster]                      | restore.fromMember
             flags: [--force-new-cluster=TRUE]                 | restore.fromMember
             flags: [--name=m1]                                | remove the flag

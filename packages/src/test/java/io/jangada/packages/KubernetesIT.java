@@ -162,6 +162,7 @@ class KubernetesIT {
         Files.writeString(folder.resolve("s3.yaml"), """
                 continuousBackup: {s3Url: "s3://b/new"}
                 restore: {s3Url: "s3://b/old", at: 12345678}
+                jobPodLabels: {sidecar: "false"}
                 s3: {region: r, credentialsSecret: keys, caSecret: ca, serviceAccountName: account}
                 """);
 
@@ -171,7 +172,7 @@ class KubernetesIT {
         Files.writeString(folder.resolve("objects.yaml"), yaml);
         namespace.run("kubectl create --dry-run=server -f objects.yaml");
         assertThat(yaml).contains("ETCD_INITIAL_CLUSTER_STATE: existing\n").containsSubsequence(
-                "name: jangada-restore", "\"account\"", "s3://b/old",
+                "name: jangada-restore", "\"sidecar\": \"false\"", "\"account\"", "s3://b/old",
                 "--at=12345678", "\"keys\"",
                 "JANGADA_S3_REGION", "\"ca\"");
     }
