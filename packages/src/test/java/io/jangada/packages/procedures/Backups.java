@@ -4,7 +4,6 @@ package io.jangada.packages.procedures;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.harness.LoggedProcess;
-import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,12 +38,7 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
     }
 
     void installWithTlsAndUsers(TestAuthority authority) throws Exception {
-        String domain = terminal.namespace() + ".svc.cluster.local";
-        PeerTls tls = authority.mutual("members", "*.jangada-members." + domain,
-                "jangada." + domain);
-        terminal.run(
-                "kubectl create secret generic tls '--from-file=tls.crt=%s,tls.key=%s,ca.crt=%s'"
-                        .formatted(tls.certificateFile(), tls.keyFile(), authority.file()));
+        release.createTlsSecret(authority);
         terminal.run(
                 Page.block("generic root").replace("PASSWORD", Client.PASSWORD));
         Files.writeString(terminal.file("claim.yaml"), CLAIM);

@@ -71,6 +71,18 @@ class ChartProceduresIT {
     }
 
     @Test
+    void aPodStaysOneMember() throws Exception {
+        try (var release = release("urls")) {
+            var urls = new PeerUrls(release);
+            urls.reinstallWithAnotherPort();
+            urls.reinstallWithPeerTls(new TestAuthority(folder, "authority"));
+            urls.restartWithLabels();
+            urls.replaceAVolume();
+            urls.removeASecondMember();
+        }
+    }
+
+    @Test
     void syncsInTheOrderOfArgoCdKeepTheCluster() throws Exception {
         try (var release = release("synced")) {
             var sync = new Sync(release);

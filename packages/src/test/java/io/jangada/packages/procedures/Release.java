@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.jangada.harness.LoggedProcess;
+import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +56,15 @@ final class Release implements AutoCloseable {
         return cluster;
     }
 
+    /** Creates the secret {@code tls}, for the members and their Service. */
+    void createTlsSecret(TestAuthority authority) throws Exception {
+        String domain = terminal.namespace() + ".svc.cluster.local";
+        var tls = authority.mutual("members", "*.jangada-members." + domain, "jangada." + domain);
+        terminal.run(
+                "kubectl create secret generic tls '--from-file=tls.crt=%s,tls.key=%s,ca.crt=%s'"
+                        .formatted(tls.certificateFile(), tls.keyFile(), authority.file()));
+    }
+
     void install(String flags) throws IOException {
         terminal.run(INSTALL + flags);
     }
@@ -99,9 +109,9 @@ final class Release implements AutoCloseable {
         terminal.run("kubectl wait job/jangada-rollout --for=condition=complete --timeout=15m");
     }
 
-    /** Waits until the newest rollout job has logged {@code text}. The pod of an earlier job may still exist. */
-    void awaitRolloutLog(String text) throws Exception {
-        terminal.awaitLog("controller-uid=" + rolloutUid(), text);
+    /** Waits until the newest rollout job has logged {@code text}, and returns that line. The pod of an earlier job may still exist. */
+    String awaitRolloutLog(String text) throws Exception {
+        return terminal.awaitLog("controller-uid=" + rolloutUid(), text);
     }
 
     /** Empty if there is no job. */

@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
@@ -104,20 +103,21 @@ final class Terminal implements AutoCloseable {
         return list("api/v1", "pods", label).stream().map(Pod::of).toList();
     }
 
-    /** Waits until a pod with {@code label} has logged {@code text}. */
-    void awaitLog(String label, String text) throws Exception {
+    /** Waits until a pod with {@code label} has logged {@code text}, and returns that line. */
+    String awaitLog(String label, String text) throws Exception {
+        List<String> lines = new ArrayList<>();
         await("\"" + text + "\" from " + label, () -> {
             for (Pod pod : pods(label)) {
-                Optional<String> line = Http.text(url("api/v1", "pods/" + pod.name() + "/log"))
-                        .lines()
-                        .filter(one -> one.contains(text)).findFirst();
-                if (line.isPresent()) {
-                    log(pod.name() + " logs: " + line.get());
+                Http.text(url("api/v1", "pods/" + pod.name() + "/log")).lines()
+                        .filter(line -> line.contains(text)).forEach(lines::add);
+                if (!lines.isEmpty()) {
+                    log(pod.name() + " logs: " + lines.getFirst());
                     return true;
                 }
             }
             return false;
         });
+        return lines.getFirst();
     }
 
     private String url(String api, String path) {

@@ -3,7 +3,9 @@ package io.jangada.cli.internal.chart;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.server.internal.services.health.MemberView;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -14,10 +16,10 @@ import java.util.stream.Stream;
  * Chooses the next step that keeps the quorum. It changes nothing itself.
  *
  * @param wanted how many members the chart wants: those of the pods with the lowest ordinals
- * @param members gives the IDs of the cluster's members, by ordinal. That needs a quorum, and perhaps a user. So the rules ask only if a
+ * @param members gives the IDs of each pod's members, by ordinal. That needs a quorum, and perhaps a user. So the rules ask only if a
  *     member may be missing or surplus
  */
-record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> members) {
+record RolloutRules(Release release, int wanted, Supplier<Map<Integer, List<Long>>> members) {
 
     /** The next step before Helm lowers the number of pods. Kubernetes then deletes only pods that are no members any more. */
     Step shrink() {
@@ -29,11 +31,16 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
                     "no pod is ready, and members can be removed only from a running cluster");
         }
         // The new, smaller disruption budget would count a removed member that still looks ready.
-        return awaitOneCluster().or(() -> removeSurplus(members.get())).orElseGet(
+        return awaitOneCluster().or(this::shrinkMembers).orElseGet(
                 () -> release.pods().stream()
                         .anyMatch(pod -> pod.ordinal() >= wanted && pod.isReady())
                                 ? new Step.Wait("a removed member has not stopped yet")
                                 : new Step.Done());
+    }
+
+    private Optional<Step> shrinkMembers() {
+        Map<Integer, List<Long>> ids = members.get();
+        return awaitOneMemberEach(ids).or(() -> removeSurplus(ids));
     }
 
     /** The next step after Helm has changed the StatefulSet. */
@@ -88,12 +95,34 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
         if (!mayDiffer || release.readyCount() == 0) {
             return Optional.empty();
         }
-        Map<Integer, Long> ids = members.get();
-        return deleteRetired(ids).or(() -> addMissing(ids)).or(() -> removeSurplus(ids));
+        Map<Integer, List<Long>> ids = members.get();
+        return awaitOneMemberEach(ids).or(() -> deleteRetired(ids)).or(() -> addMissing(ids))
+                .or(() -> removeSurplus(ids));
+    }
+
+    /* A pod's second member may count for the quorum, but never votes. Only the operator removes it. */
+    private Optional<Step> awaitOneMemberEach(Map<Integer, List<Long>> ids) {
+        return ids.entrySet().stream().filter(pod -> pod.getValue().size() > 1).findFirst()
+                .map(pod -> new Step.Wait(explainTwins(pod.getKey(),
+                        pod.getValue().stream().map(Long::toHexString).toList())));
+    }
+
+    private String explainTwins(int ordinal, List<String> twins) {
+        String remedy = view(ordinal).map(MemberView::id).filter(twins::contains)
+                .map(running -> "The pod runs " + running + ", so run: etcdctl member remove "
+                        + twins.get(twins.indexOf(running) == 0 ? 1 : 0))
+                .orElse("In that pod, \"etcdctl endpoint status\" shows the member that it runs."
+                        + " Remove each other one with \"etcdctl member remove ID\"");
+        return "the cluster lists the members " + twins + " for pod " + ordinal
+                + ", which runs only one. Restarting any pod may cost the quorum. " + remedy;
+    }
+
+    private Optional<MemberView> view(int ordinal) {
+        return release.pod(ordinal).flatMap(Release.Pod::view);
     }
 
     /* Kubernetes keeps a deleted claim as long as a pod uses it. The next pod then gets a new one. */
-    private Optional<Step> deleteRetired(Map<Integer, Long> ids) {
+    private Optional<Step> deleteRetired(Map<Integer, List<Long>> ids) {
         return release.claims().stream()
                 .filter(claim -> claim.isRetired() && !ids.containsKey(claim.ordinal()))
                 .<Step>flatMap(claim -> claim.isTerminating()
@@ -104,22 +133,25 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, Long>> me
                 .findFirst();
     }
 
-    /* A new member votes only once it has the log (ADR 6), so it costs no quorum. */
-    private Optional<Step> addMissing(Map<Integer, Long> ids) {
+    /* A new member votes only once it has the log (ADR 6), so it costs no quorum. A pod that already runs a member needs no other, even
+     * if the cluster lists it under the host name of an earlier clusterDomain. */
+    private Optional<Step> addMissing(Map<Integer, List<Long>> ids) {
         return release.claims().stream()
                 .filter(claim -> !claim.isRetired() && !claim.isTerminating())
                 .map(Release.Claim::ordinal)
                 .filter(ordinal -> ordinal < wanted && !ids.containsKey(ordinal))
+                .filter(ordinal -> view(ordinal).isEmpty())
                 .min(Comparator.naturalOrder()).map(Step.AddMember::new);
     }
 
     /* Members that are down go first: the others may be needed for the quorum that removes them. */
-    private Optional<Step> removeSurplus(Map<Integer, Long> ids) {
+    private Optional<Step> removeSurplus(Map<Integer, List<Long>> ids) {
         return ids.keySet().stream().filter(ordinal -> ordinal >= wanted)
                 .min(Comparator.comparing(this::isReliable)
                         .thenComparing(Comparator.reverseOrder()))
                 .map(ordinal -> awaitWanted().or(() -> retire(ordinal))
-                        .orElse(new Step.RemoveMember(ordinal, requireNonNull(ids.get(ordinal)))));
+                        .orElse(new Step.RemoveMember(ordinal,
+                                requireNonNull(ids.get(ordinal)).getFirst())));
     }
 
     private Optional<Step> retire(int ordinal) {

@@ -154,6 +154,8 @@ class RolloutRulesTest {
             AVAILABLE:Ap01 UNREADY:empty  UNREADY:empty  | 1 | add 1
             AVAILABLE:Ap01 UNREADY!:empty UNREADY:empty  | 1 | add 2
             AVAILABLE:Ap01 AVAILABLE:Bp13 AVAILABLE:Bp13 | 1 | wait
+            # The cluster lists pod 0 under another host name.
+            AVAILABLE:Ap01 UNREADY:empty  UNREADY:empty  | 0 | add 1
             AVAILABLE:Ap01 UNREADY*:empty UNREADY:empty  | 1 | delete 1
             AVAILABLE:Ap01 STUCK*:empty   UNREADY:empty  | 1 | delete 1
             """)
@@ -171,6 +173,24 @@ class RolloutRulesTest {
             """)
     void shrinkingToOneMemberKeepsTheData(String pods, String step) {
         assertThat(text(new RolloutRules(release(pods), 1, members(3)).shrink())).isEqualTo(step);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            AVAILABLE*:Ap04   | 1  | 10 | The pod runs 1, so run: etcdctl member remove a
+            AVAILABLE*:Ap04   | 10 | 1  | The pod runs 1, so run: etcdctl member remove a
+            AVAILABLE*:Ap04   | 10 | 11 | "etcdctl endpoint status" shows the member
+            AVAILABLE*:silent | 1  | 10 | "etcdctl endpoint status" shows the member
+            """)
+    void aPodWithTwoMembersStopsEachChangeAndGetsARemedy(String pod, long first, long second,
+            String remedy) {
+        Release release = release("AVAILABLE*:Ap04 " + pod + " AVAILABLE*:Ap04");
+        var twins = Map.of(0, List.of(0L), 1, List.of(first, second), 2, List.of(2L));
+
+        assertThat(List.of(new RolloutRules(release, 3, () -> twins).rollOut(),
+                new RolloutRules(release, 1, () -> twins).shrink()))
+                .allSatisfy(step -> assertThat(step).isInstanceOfSatisfying(Step.Wait.class,
+                        wait -> assertThat(wait.reason()).contains("for pod 1", remedy)));
     }
 
     private static String rollOut(Release release) {
@@ -199,7 +219,8 @@ class RolloutRulesTest {
             case "silent" -> new PodReport.Silent("timed out");
             case "empty" -> new PodReport.Empty(name, "", "it waits");
             default -> new PodReport.Member(
-                    new MemberView(name, name, code.substring(0, 1), code.substring(1, 2),
+                    new MemberView(name, name.replace("pod-", ""), code.substring(0, 1),
+                            code.substring(1, 2),
                             code.substring(2, 3).replace("_", ""),
                             IntStream.range(0, Integer.parseInt(code.substring(3)))
                                     .mapToObj(Integer::toString).toList(),
@@ -217,9 +238,9 @@ class RolloutRulesTest {
                 true, false);
     }
 
-    private static Supplier<Map<Integer, Long>> members(int count) {
+    private static Supplier<Map<Integer, List<Long>>> members(int count) {
         return () -> IntStream.range(0, count).boxed()
-                .collect(Collectors.toMap(ordinal -> ordinal, Integer::longValue));
+                .collect(Collectors.toMap(ordinal -> ordinal, ordinal -> List.of((long) ordinal)));
     }
 
     private static String text(Step step) {

@@ -4,7 +4,10 @@ package io.jangada.cli.internal.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.remote.internal.output.CommandFailure;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -61,11 +64,17 @@ final class SimulatedJob {
                 take(step);
             } else if (runs()) {
                 chosen = rule.apply(new RolloutRules(release.look(isShrinking), wanted,
-                        () -> cluster().members));
+                        this::members));
             }
         } catch (CommandFailure ignored) {
             release.log("a job finds no quorum");
         }
+    }
+
+    private Map<Integer, List<Long>> members() {
+        Map<Integer, List<Long>> ids = new TreeMap<>();
+        cluster().members.forEach((ordinal, id) -> ids.put(ordinal, List.of(id)));
+        return ids;
     }
 
     private void take(Step step) {
