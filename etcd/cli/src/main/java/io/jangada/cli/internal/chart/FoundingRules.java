@@ -100,8 +100,7 @@ final class FoundingRules {
             if (claim.ordinal() >= replicas) {
                 return new Wait("volume " + claim.ordinal()
                         + " has no pod, and may hold data. To give it a pod,"
-                        + " raise the chart value 'members' with helm upgrade. Or, if you accept losing that data,"
-                        + " delete the volume's PersistentVolumeClaim");
+                        + " raise the chart value 'members' with helm upgrade");
             }
             if (claim.isTerminating()) {
                 return new Wait("the volume claim of pod " + claim.ordinal()
