@@ -10,13 +10,14 @@ The guards. Without any one of them TLC finds a stray log that a true member cou
   narrow    It does so only if that stranger has the group. A reinstalled host has a true log, and meets former peers from other groups.
   named     The stranger's proof itself names the groups that it stores. Its report about a group may come much later.
   unmet     It also does so if the group has a voter that it has never met. That voter may have the true log.
+  heard     Only a voter that it has heard in this run counts as met. A former disk that returns has met all voters long ago.
   founder   It also does so unless the group was moved to it. A program may found and grow a group again, on wrong directories.
   wait      It records no new peer that names a run which it lacks. It would seem to have met that peer.
   disown    It marks its log if a peer follows a run that the peer never had.
 
 What the model leaves out:
   - Elections and repairs. An unmarked stray log counts as continued once it has a loss, and has accepted a true member.
-  - Restarts: all that a member knows here is on its disk. The loss and the mark are one step, although they go to two files.
+  - Restarts, after which a member has heard nobody. The loss and the mark are one step, although they go to two files.
   - A run is only the name of its directory. A link may work in one direction: a report and its answer are separate steps.
   - Every host on a true directory knows the lost runs, unless Reinstalled is set.
 *)
@@ -29,10 +30,11 @@ CONSTANTS
     Late,         \* the members that start on a wrong directory
     Joiners,      \* those of them to which a leader has moved the group there
     Copies,       \* whether the wrong directories are older copies; otherwise they are empty
+    Former,       \* whether they are instead former disks, which have met all members, but no outsider
     Reinstalled,  \* whether they have instead joined the true group, whose members never knew the old disks
     Guards
 
-ASSUME Guards \subseteq {"stranger", "narrow", "named", "unmet", "founder", "wait", "disown"}
+ASSUME Guards \subseteq {"stranger", "narrow", "named", "unmet", "heard", "founder", "wait", "disown"}
 
 VARIABLES
     place,   \* where each host runs: "true" or "wrong"
@@ -52,12 +54,14 @@ HasEntries(m) == isStray[m] \/ Copies \/ Reinstalled
 
 \* A true directory has recorded the true runs, and keeps them: see Witness.tla.
 NamesMissingRun(p, m) == place[p] = "true" /\ ~wrong[m].hasLoss /\ (Reinstalled => p \in Outsiders)
+Heard(m) == {p \in Recorded(m) : wrong[m].known[p] # Shared /\ ~NamesMissingRun(p, m)}
 Doubts(m, p) == wrong[m].known[p] \notin {"none", Shared, place[p]}
 
 Init ==
     /\ place = [h \in Hosts |-> IF h \in Late THEN "wrong" ELSE "true"]
     /\ wrong = [m \in Late |-> [hasLoss |-> FALSE, isMarked |-> FALSE,
-            known |-> [p \in Hosts |-> IF Copies THEN Shared ELSE IF Reinstalled /\ p \in Members THEN "true" ELSE "none"]]]
+            known |-> [p \in Hosts |-> IF Copies \/ (Former /\ p \in Members) THEN Shared
+                ELSE IF Reinstalled /\ p \in Members THEN "true" ELSE "none"]]]
     /\ running = Members
     /\ isStray = [m \in Late |-> FALSE]
 
@@ -95,7 +99,8 @@ RecordLoss(m, p) ==
                         \/ p \in running
                         \/ "named" \in Guards /\ p \in Successors
                         \/ "founder" \in Guards /\ m \notin Joiners
-                        \/ "unmet" \in Guards /\ ~(Members \ {m} \subseteq Recorded(m)) IN
+                        \/ "unmet" \in Guards /\ ~(Members \ {m} \subseteq IF "heard" \in Guards THEN Heard(m) ELSE Recorded(m)) IN
+    /\ Former => p \in Outsiders \* A member's proof marks nothing, as with a copy.
     /\ NamesMissingRun(p, m) /\ ~Doubts(m, p)
     /\ wrong' = [wrong EXCEPT ![m].hasLoss = TRUE, ![m].isMarked = isSuspect /\ isImplicated]
     /\ UNCHANGED <<place, running, isStray>>

@@ -70,6 +70,23 @@ class ReinstalledHostTest {
         hosts.awaitLines(1, 1, "true", "with its acknowledgement");
     }
 
+    /** The disk may be a former one, and member 3 may know its successor. */
+    @Test
+    void movedGroupIsStrayIfAVoterIsSilentSinceTheHostStarted() throws IOException {
+        hosts.wipe(1);
+        open(2, 3, 4);
+        hosts.begin(1, 2, 3, 4);
+        hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
+        hosts.done(hosts.lead(2, 1).membership().move(4, Hosts.member(1), Cluster.LONG));
+        hosts.pause();
+        hosts.crash(3);
+        snapshotAndRestart();
+
+        proveLoss();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
     @Test
     void recordOfAMoveKeepsNoGroupOnAFullDisk() throws IOException {
         open(2, 3, 4);
@@ -189,8 +206,9 @@ class ReinstalledHostTest {
         assertThat(isLeftBehind()).isTrue();
     }
 
-    @Test
-    void jointChangeThatOnlyAddsVotersIsNoMove() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void jointChangeThatAddsSeveralVotersIsNoMove(boolean demotesFounder) throws IOException {
         hosts.wipe(1);
         open(2, 3);
         growFromSecondHost();
@@ -199,11 +217,12 @@ class ReinstalledHostTest {
             hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(id)));
         }
         hosts.pause();
-        cluster.result(hosts.node(2, 1).changeMembership(
-                new ConfChange.V2(ConfChangeTransition.AUTO,
-                        List.of(new ConfChangeSingle(ConfChangeType.ADD_NODE, 1),
-                                new ConfChangeSingle(ConfChangeType.ADD_NODE, 3)),
-                        Bytes.EMPTY)));
+        List<ConfChangeSingle> changes = List.of(new ConfChangeSingle(ConfChangeType.ADD_NODE, 1),
+                new ConfChangeSingle(ConfChangeType.ADD_NODE, 3),
+                new ConfChangeSingle(ConfChangeType.ADD_LEARNER_NODE, 2));
+        cluster.result(hosts.node(2, 1).changeMembership(new ConfChange.V2(
+                ConfChangeTransition.AUTO, changes.subList(0, demotesFounder ? 3 : 2),
+                Bytes.EMPTY)));
         hosts.awaitVote(1, 1);
 
         proveLoss();

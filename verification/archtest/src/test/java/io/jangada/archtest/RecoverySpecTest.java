@@ -304,6 +304,7 @@ class RecoverySpecTest {
     @CsvSource(delimiter = ';', textBlock = """
             narrow;  Late = {a}, Reinstalled = TRUE;                  NoTrueLogIsMarked
             named;   Members = {a,b}, Successors = {d}, Outsiders = {}; NoStrayLogIsContinued
+            heard;   Former = TRUE;                                   NoStrayLogIsContinued
             founder; Late = {a,b,c}, Joiners = {}, Successors = {d};  NoStrayLogIsContinued
             """)
     void strangerMarksNeitherTooManyLogsNorTooFew(String guard, String constants, String broken)

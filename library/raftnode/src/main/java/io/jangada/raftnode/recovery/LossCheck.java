@@ -244,7 +244,7 @@ public final class LossCheck {
         StrayLogs strays = ledger.strays();
         // At once: a leader that never met this member may begin the repair.
         boolean areMarked = !witnesses.isLoneStranger(peer) || !strays.mayHaveBegunAgain(run)
-                || strays.markAfterProof(answer.usedGroups()::mayContain);
+                || strays.markAfterProof(answer.usedGroups()::mayContain, this::mayProveLoss);
         if (areMarked && isRecorded && !file.isFull() && spared.mark()) {
             record(run, started);
         }

@@ -288,10 +288,10 @@ public final class PromiseLedger {
         Set<Long> strangerIn = new HashSet<>();
         Map<Long, Electorate> electorates = new HashMap<>();
         Map<Long, Binding> bindings = missedBindings(peer, report);
-        GroupSet usedGroups = bindings.isEmpty() ? usedGroups(peer, report) : GroupSet.ANY;
         int roomBytes = RecoveryAnswer.ELECTORATES_BYTES_MAX
-                - usedGroups.named().size() * Long.BYTES
                 - bindings.size() * (Long.BYTES + Binding.BYTES);
+        GroupSet usedGroups = usedGroups(peer, report, roomBytes);
+        roomBytes -= usedGroups.named().size() * Long.BYTES;
         for (long id : new TreeSet<>(report.asks().named())) {
             Recovery group = groups.get(id);
             if (group != null && !group.status().electorate().voters().isEmpty()) {
@@ -318,13 +318,13 @@ public final class PromiseLedger {
     }
 
     /* A peer on another directory is about to judge its logs (StrayLogs). A report may come later, or omit a group that has not started. */
-    private GroupSet usedGroups(long peer, Report report) {
+    private GroupSet usedGroups(long peer, Report report, int roomBytes) {
         if (isAcceptable(peer, report) || recorded(peer).sharesDirectory(report.run())) {
             return GroupSet.ANY;
         }
         Set<Long> used = new HashSet<>(of(peer).promisedGroups());
         strays.stored().get().forEach(log -> used.add(log.group()));
-        return GroupSet.of(used);
+        return used.size() * Long.BYTES > roomBytes ? GroupSet.ANY : GroupSet.of(used);
     }
 
     /* A replaced log gets no entries, and the snapshot of an earlier release has no bindings. */

@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -98,12 +99,14 @@ public record Recovery(Group group, Inbox inbox, Consumer<GroupEvent> atOnce, Fe
         }
     }
 
-    /* This member takes the vote of another. A joint change that only adds members is no move. */
+    /* Only this member takes the vote of another. A program may make any other joint change at each start, to grow a new group. */
     private boolean movesGroupHere(ConfChange change) {
         var conf = status().confState();
         return change.changes()
                 .contains(new ConfChangeSingle(ConfChangeType.ADD_NODE, group.memberId()))
-                && !conf.voters().containsAll(conf.votersOutgoing());
+                && conf.voters().size() == conf.votersOutgoing().size()
+                && conf.voters().stream().filter(id -> !conf.votersOutgoing().contains(id))
+                        .toList().equals(List.of(group.memberId()));
     }
 
     /** Lets this leader hear a refusal by {@link FirstEntries}. The core ignores one for an index that the peer has acknowledged before. */

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * <ul>
  * <li>A peer that has never met this directory proves its first loss, by a run of another directory. That also happens to a reinstalled
  *     host, so it says nothing about a group that has moved to this directory, unless that peer has the group, or the group has a voter
- *     that this directory has never met.
+ *     that may yet prove the loss too.
  * <li>A peer returns to its true directory, and {@linkplain Report#disowns disowns} the run that this directory has recorded.
  * <li>A peer has entries of a group that this member has continued alone: see {@link SparedLogs}.
  * </ul>
@@ -63,23 +63,22 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
      * directories, which then all meet. Unmarked, they would repair each other, and overwrite the true volumes.
      *
      * @param strangerHas tests whether the stranger may have a group, or remember the lost disk in it
+     * @param mayProveLoss tests whether a peer is yet to accept this run. A former disk that returns has met all voters, but long ago
      * @return whether the marks are durable
      */
-    boolean markAfterProof(LongPredicate strangerHas) {
+    boolean markAfterProof(LongPredicate strangerHas, LongPredicate mayProveLoss) {
         return mark(suspects().stream().filter(log -> !bindings.hasMovedHere(log.group())
-                || strangerHas.test(log.group()) || hasUnmetVoter(log))
+                || strangerHas.test(log.group()) || otherVoters(log).anyMatch(mayProveLoss::test))
                 .map(StoredGroup::group).toList(), Doubt.STRAY);
     }
 
     /* The log's snapshot may name a dead voter that this member has replaced. */
-    private boolean hasUnmetVoter(StoredGroup log) {
+    private Stream<Long> otherVoters(StoredGroup log) {
         Recovery group = groups.get(log.group());
         Stream<Long> voters = group == null
                 ? voters(log)
                 : group.status().electorate().voters().stream();
-        MemberRecord record = file.saved();
-        return voters.anyMatch(
-                voter -> voter != record.identity.memberId() && !record.peers.containsKey(voter));
+        return voters.filter(voter -> voter != file.saved().identity.memberId());
     }
 
     /** Whether each log with a loss and with entries has its mark on the disk. */

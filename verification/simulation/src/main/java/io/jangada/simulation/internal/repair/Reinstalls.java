@@ -65,6 +65,7 @@ final class Reinstalls {
     private void restartOthers(RepairHost reinstalled) throws IOException {
         for (RepairHost other : chance.shuffled(cluster.hosts)) {
             if (other != reinstalled && other.machine().isUp()) {
+                expectRestart(other);
                 other.machine().crash();
                 other.listVoters();
                 other.run();
@@ -87,6 +88,13 @@ final class Reinstalls {
                 cluster.host(id).possibleStrays.add(group.number);
             }
         });
+    }
+
+    /** Notes that {@code host} restarts. If it is reinstalled, a former peer may report to it before the voters of its groups (ADR 5). */
+    void expectRestart(RepairHost host) {
+        if (has(host)) {
+            cluster.groups().forEach(group -> host.possibleStrays.add(group.number));
+        }
     }
 
     /** Notes a new group. A reinstalled founder cannot rule out that all founders have started on empty directories (ADR 5). */

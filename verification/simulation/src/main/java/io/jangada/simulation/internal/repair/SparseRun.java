@@ -159,6 +159,7 @@ public final class SparseRun {
         if (chance.once(3)) {
             cluster.links.partition(host.id);
         } else {
+            reinstalls.expectRestart(host);
             host.machine().crash();
         }
         cluster.pass(chance.span(Duration.ZERO, OUTAGE_MAX));
