@@ -3,9 +3,11 @@ package io.jangada.remote.internal.history;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.api.auth.User;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.Users;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.chain.Segment;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Decides whether a chain is the past of a running cluster. For the thread that owns the {@link Side}.
@@ -143,13 +146,24 @@ public final class HistoryProof {
             UserReader users = new UserReader(cluster,
                     () -> Download.of(cluster, tempDir, files.progress()));
             return liveKeys(revision)
-                    .map(keys -> new Witness(files, tempDir, revision, keys, users.all(), retries));
+                    .map(keys -> new Witness(files, tempDir, revision, keys, users.all(),
+                            cluster.isEtcd34()
+                                    ? HistoryProof::withoutPasswords
+                                    : UnaryOperator.identity(),
+                            retries));
         } catch (StatusRuntimeException failed) {
             cluster.revision(); // Fails if the connection is lost. The next one may succeed.
             return unread(Calls.text(failed));
         } catch (UncheckedIOException | CommandFailure failed) {
             return unread(FileErrors.message(failed));
         }
+    }
+
+    /* Each member of etcd 3.4 hashes a password with its own salt. */
+    private static Users withoutPasswords(Users users) {
+        Users.Builder kept = users.toBuilder();
+        kept.getUsersBuilderList().forEach(User.Builder::clearPassword);
+        return kept.build();
     }
 
     /* Empty if the cluster lacks the revision. */

@@ -22,6 +22,7 @@ import java.time.Clock;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** A cluster's keys at one revision as a digest, and its users soon after. A later compaction does not affect it. Thread-safe. */
 public final class Witness {
@@ -30,15 +31,19 @@ public final class Witness {
     private final long revision;
     private final KeyDigest keys;
     private final Users users;
+    private final UnaryOperator<Users> comparable;
     private final ComparisonRetries retries;
 
+    /** @param comparable leaves the part of the users on which all members agree */
     Witness(ChainFiles files, Path tempDir, long revision, KeyDigest keys, Users users,
+            UnaryOperator<Users> comparable,
             ComparisonRetries retries) {
         this.files = files;
         this.tempDir = tempDir;
         this.revision = revision;
         this.keys = keys;
-        this.users = users;
+        this.users = comparable.apply(users);
+        this.comparable = comparable;
         this.retries = retries;
     }
 
@@ -73,7 +78,9 @@ public final class Witness {
             if (!stored.matches(keys)) {
                 return Optional.of(Doubt.OTHER_KEYS);
             }
-            return continues(state.users()) ? Optional.empty() : Optional.of(Doubt.OTHER_USERS);
+            return continues(comparable.apply(state.users()))
+                    ? Optional.empty()
+                    : Optional.of(Doubt.OTHER_USERS);
         } catch (DamagedFileException | CommandFailure lasting) {
             return notCompared(chain, FileErrors.message(lasting));
         } catch (IOException | UncheckedIOException failed) {
