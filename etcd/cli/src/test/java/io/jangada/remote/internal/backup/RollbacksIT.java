@@ -3,9 +3,11 @@ package io.jangada.remote.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Kinship;
 import io.jangada.remote.internal.migrate.OneMember;
@@ -78,30 +80,50 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
-    /* No round sees the source while it is behind, and the proxy resumes the watch at the next revision. */
+    /* No round sees the source while it is behind, and the proxy resumes the watch. Both histories have the same last event. */
     @Test
     void rollbackBetweenTwoRoundsBehindAProxyEntersNoSegment() throws IOException {
         use(true);
         ModelledSource.Disk older = source.copyDisk();
         try (Route route = new Route(Route.Kind.PROXY, member, folder)) {
-            SourceState undone = source.put("undone");
+            source.put("undone");
+            member.put("heartbeat", "");
+            SourceState undone = SourceState.of(member);
             backUp(route);
             try (SteppedRecorder command = new SteppedRecorder(site, route.side(),
                     Duration.ofHours(1))) {
                 command.round();
                 source.startOn(older);
-                putMany(5);
+                source.put("kept");
+                member.put("heartbeat", "");
+                long revision = member.put("later", "");
                 site.await("the events of the new history",
-                        () -> command.recorder.tip().getRevision() == source.state().revision());
+                        () -> command.recorder.tip().getRevision() == revision);
 
                 assertThatThrownBy(command::round).hasMessageContaining(
-                        "may have been rolled back: it no longer has the events up to revision 2");
+                        "may have been rolled back: it no longer has the events up to revision 3");
                 assertThat(command.reconnect()).isFalse();
                 command.recorder.store();
             }
             backUp(route);
 
             assertTwoHistories(undone);
+        }
+    }
+
+    /* The twin hashes the password with its own salt, as each member does. */
+    @Test
+    void otherPasswordHashOfEtcd34IsNoOtherHistory() throws IOException {
+        use(true);
+        assumeTrue(member.side().isEtcd34());
+        ModelledSource.Disk shared = source.copyDisk();
+        try (OneMember twin = member.twin(shared.directory())) {
+            source.addOrDeleteUser("user");
+            source.ofTwin(twin, shared).addOrDeleteUser("user");
+            backUp();
+            Witness witness = site.job().proof(twin.side()).witness(1).orElseThrow();
+
+            assertThat(witness.doubt(site.files.chain(1, 0))).isEmpty();
         }
     }
 
@@ -174,7 +196,7 @@ class RollbacksIT extends BackupScenario {
         List<Chain> chains = site.files.chains();
         assertThat(chains).as("%s", site).hasSize(2);
         assertThat(site.restore(new Moment.Latest(), 1).state()).isEqualTo(undone);
-        assertThat(site.restore(new Moment.Latest(), 2).state()).isEqualTo(source.state());
+        assertThat(site.restore(new Moment.Latest(), 2).state()).isEqualTo(SourceState.of(member));
         assertThat(Kinship.of(chains.getFirst(), chains.getLast())).isEqualTo(Kinship.SAME_ADDRESS);
     }
 }

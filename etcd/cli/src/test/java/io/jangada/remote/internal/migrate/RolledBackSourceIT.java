@@ -7,6 +7,10 @@ import io.jangada.api.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +56,32 @@ class RolledBackSourceIT extends TwoClusters {
             assertThat(follower.fails()).contains("may have been rolled back", "state: DIVERGED");
         }
         assertThat(jangada.keys().getKvsList()).isEqualTo(before);
+    }
+
+    /* The source dies just before the follower compares the events before a pause. */
+    @Test
+    void lostSourceIsNoRollback() {
+        MoveCommand follower = caughtUp(command("follow", etcd).start());
+        Semaphore turn = new Semaphore(1);
+        follower.beforeCall(ignored -> {
+            if (StackWalker.getInstance().walk(frames -> frames.anyMatch(
+                    frame -> frame.getMethodName().equals("confirmUnlessSourceIsLost")))) {
+                turn.acquireUninterruptibly();
+                etcd.stop();
+                follower.beforeCall(later -> {});
+            }
+        });
+        AtomicLong last = new AtomicLong();
+        await(follower, () -> {
+            if (turn.tryAcquire()) {
+                last.set(etcd.put("received", ""));
+                turn.release();
+            }
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            return follower.says("SOURCE SILENT");
+        });
+
+        assertThat(jangada.side().revision()).isEqualTo(last.get());
     }
 
     private void rollBackAndPass() throws IOException {

@@ -99,21 +99,21 @@ class WayBackIT extends TwoClusters {
     }
 
     @Test
-    void switchRenewsTheLeasesInThePause() {
+    void switchRenewsTheLeasesAfterItsComparison() {
         grant(etcd, 7, 3_600);
         move(etcd);
         follow(jangada).close();
         List<Long> secondsAtDecision = new ArrayList<>();
-        AtomicLong pauseNanos = new AtomicLong();
+        AtomicLong comparedNanos = new AtomicLong();
 
         command("switch", jangada).beforeCall(command -> {
-            if (command.says("stopping the writes") && pauseNanos.get() == 0) {
+            if (command.says("the hashes are equal") && comparedNanos.get() == 0) {
                 Polling.until(() -> "an older lease", Polling.PATIENCE,
                         () -> secondsLeft(etcd, 7) < 3_596);
-                pauseNanos.set(System.nanoTime());
+                comparedNanos.set(System.nanoTime());
             } else if (secondsAtDecision.isEmpty() && jangada.side().followed() != 0) {
                 secondsAtDecision.add(secondsLeft(etcd, 7)
-                        + Duration.ofNanos(System.nanoTime() - pauseNanos.get()).toSeconds());
+                        + Duration.ofNanos(System.nanoTime() - comparedNanos.get()).toSeconds());
             }
         }).run().succeeds();
 

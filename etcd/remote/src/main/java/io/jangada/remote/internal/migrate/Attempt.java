@@ -80,7 +80,6 @@ final class Attempt {
             long begunNanos = System.nanoTime();
             pause(attempt, end -> {
                 catchUp.accept(end);
-                renewLeases();
                 compareRest(target, leases);
             });
             decide.accept(
@@ -88,7 +87,7 @@ final class Attempt {
         }
     }
 
-    /* "migrate follow" may have been killed. After a renewal in the pause, each lease outlasts the time that its holder was promised. */
+    /* "migrate follow" may have been killed. The last renewal comes just before the pause, which many leases would exceed. */
     private void renewLeases() {
         if (!move.target().isJangada()) {
             Renewals.renewAll(move.target());
@@ -127,6 +126,7 @@ final class Attempt {
                         "the target is too far behind the source to switch. It must be able to catch up within a"
                                 + " quarter of --max-pause");
             }
+            renewLeases();
             leases.read();
             round = Calls.deadline(pauseMax.dividedBy(4));
             catchUp.accept(end);

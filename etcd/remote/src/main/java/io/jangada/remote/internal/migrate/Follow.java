@@ -232,10 +232,21 @@ public final class Follow {
             reports.reached(revision);
             for (Deadline end = Calls.deadline(ROUND); !end.isExpired();) {
                 List<Revision> revisions = next.after(revision, REVISIONS_MAX, end);
-                continuity.confirmPauses(move.source());
+                confirmUnlessSourceIsLost();
                 replay(revisions, target, leases);
             }
             retries.progressed();
+        }
+    }
+
+    /* The source may never return. The target must then get the revisions that have arrived. */
+    private void confirmUnlessSourceIsLost() {
+        try {
+            continuity.confirmPauses(move.source());
+        } catch (StatusRuntimeException failed) {
+            if (continuity.isBroken() || !Calls.isSilence(failed)) {
+                throw failed;
+            }
         }
     }
 

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * and then resumes the watch at the next revision, without a word (etcd: watchGrpcStream.run).
  *
  * <p>Such a cluster first shows a lower revision, term or index. If it has caught up before anybody asks, the watch has still paused, or
- * now comes from another member or term. So this class also compares the last event before the longest pauses.
+ * now comes from another member or term. So this class also compares the last events before the longest pauses.
  *
  * <p>Thread-safe: one lock, which no call to the cluster holds. gRPC's threads add the events, and any thread may confirm them.
  */
 public final class Continuity {
-    /** No cluster is restored faster. */
-    static final long PAUSE_MILLIS_MIN = 100;
-    /** Each costs a read. */
+    /** A proxy takes longer to reach a restored member. gRPC alone waits about a second after a failed attempt. */
+    static final long PAUSE_MILLIS_MIN = 500;
+    /** Each costs a short comparison. */
     static final int PAUSES_MAX = 4;
 
     private record Pause(Tail before, long millis) {}
@@ -69,7 +69,7 @@ public final class Continuity {
                 && header.getRaftTerm() == lastHeader.getRaftTerm();
         long pauseMillis = isSameSender ? Math.abs(millis - lastMillis) : Long.MAX_VALUE;
         if (pauseMillis >= PAUSE_MILLIS_MIN) {
-            unconfirmed.add(new Pause(tail.last(), pauseMillis));
+            unconfirmed.add(new Pause(tail, pauseMillis));
         }
         if (unconfirmed.size() > PAUSES_MAX) {
             unconfirmed

@@ -15,10 +15,13 @@ import io.jangada.api.mvcc.KeyValue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
 
 /**
  * The last events of a history, for the <em>short comparison</em>. Two histories that have diverged differ in all later revisions, unless
@@ -32,7 +35,6 @@ public record Tail(long revision, List<BackupEvent> events) {
     /* Both limits yield to the last event. Each segment has the keys, and each reconnection reads the values. */
     static final int KEY_BYTES_MAX = 2 << 10;
     static final int READ_BYTES_MAX = 16 << 10;
-    private static final int WATCHED_REVISIONS_MAX = 8;
     private static final Duration WATCH_TIME_MAX = Duration.ofSeconds(2);
 
     /** The result of a short comparison. */
@@ -66,7 +68,7 @@ public record Tail(long revision, List<BackupEvent> events) {
         }
         // A compaction keeps the puts of its own revision. If it drops a deletion, the watch stays silent.
         Tail tail = unknownAt(Math.max(Math.min(side.compactRevision(), revision - 1),
-                revision - WATCHED_REVISIONS_MAX));
+                revision - EVENTS_MAX));
         Deadline end = Calls.deadline(WATCH_TIME_MAX);
         try (Changes changes = Changes.watch(side, tail.revision, tempDir)) {
             while (tail.revision < revision && !end.isExpired()) {
@@ -115,7 +117,8 @@ public record Tail(long revision, List<BackupEvent> events) {
         BackupEvent.Builder kept = BackupEvent.newBuilder().setKey(event.getKv().getKey())
                 .setRevision(event.getKv().getModRevision());
         return event.getType() == Event.EventType.PUT
-                ? kept.setFingerprint(fingerprint(event.getKv())).build()
+                ? kept.setFingerprint(fingerprint(event.getKv()))
+                        .setValueBytes(event.getKv().getValue().size()).build()
                 : kept.build();
     }
 
@@ -126,42 +129,55 @@ public record Tail(long revision, List<BackupEvent> events) {
                 .putBytes(put.getValue().asReadOnlyByteBuffer()).hash().asLong();
     }
 
-    /** Only the last event. */
-    Tail last() {
-        return new Tail(revision, events.subList(Math.max(0, events.size() - 1), events.size()));
-    }
-
-    /** Reads the key of each event from {@code side}, at the event's revision. The newest event comes first. */
+    /** Reads the key of each event from {@code side}, at the event's revision. That usually takes one round trip. */
     public Match compareWith(Side side) {
         if (events.isEmpty()) {
             return revision == 1 ? Match.EQUAL : Match.UNKNOWN; // Each cluster begins at revision 1, without keys.
         }
-        if (side.revision() < revision) {
-            return Match.DIFFERENT;
-        }
         Comparison comparison = new Comparison(side, revision);
-        List<Match> matches = new ArrayList<>();
+        List<BackupEvent> compared = newestWithinLimit();
+        compared.forEach(comparison::begin);
+        List<Match> matches = compared.stream().map(comparison::of).toList();
+        return matches.contains(Match.DIFFERENT)
+                || (matches.contains(Match.UNKNOWN) && side.revision() < revision)
+                        ? Match.DIFFERENT
+                        : matches.getFirst();
+    }
+
+    private List<BackupEvent> newestWithinLimit() {
+        List<BackupEvent> newest = new ArrayList<>();
+        long bytes = 0;
         for (BackupEvent event : events.reversed()) {
-            if (comparison.readBytes < READ_BYTES_MAX) {
-                matches.add(comparison.of(event));
+            if (bytes < READ_BYTES_MAX) {
+                newest.add(event);
             }
+            bytes += event.getValueBytes();
         }
-        return matches.contains(Match.DIFFERENT) ? Match.DIFFERENT : matches.getFirst();
+        return newest;
     }
 
     /* The reads of one comparison. They are linearizable, because etcd's grpc-proxy answers serializable ones from its cache. */
     private static final class Comparison {
-        private final Side side;
+        private final KVGrpc.KVFutureStub keys;
+        private final Map<RangeRequest, Future<RangeResponse>> reads = new HashMap<>();
         private final long endRevision;
         private final Set<ByteString> laterKeys = new HashSet<>();
-        private long readBytes;
 
         Comparison(Side side, long endRevision) {
-            this.side = side;
+            keys = KVGrpc.newFutureStub(side.channel())
+                    .withMaxInboundMessageSize(Changes.MESSAGE_BYTES_MAX);
             this.endRevision = endRevision;
         }
 
-        /* The result of a key's last event outlasts a compaction. */
+        /* Sends the reads that the event needs unless it is compacted. */
+        void begin(BackupEvent event) {
+            var unusedAfter = send(event, event.getRevision());
+            if (!event.hasFingerprint()) {
+                var unusedBefore = send(event, event.getRevision() - 1);
+            }
+        }
+
+        /* Call this for the newest event first. The result of a key's last event outlasts a compaction. */
         Match of(BackupEvent event) {
             boolean isLast = laterKeys.add(event.getKey());
             Optional<RangeResponse> after = read(event, event.getRevision())
@@ -187,15 +203,15 @@ public record Tail(long revision, List<BackupEvent> events) {
         }
 
         private Optional<RangeResponse> read(BackupEvent event, long at) {
-            RangeRequest request = RangeRequest.newBuilder().setKey(event.getKey()).setRevision(at)
-                    .setKeysOnly(!event.hasFingerprint()).build();
-            KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(side.channel())
-                    .withMaxInboundMessageSize(Changes.MESSAGE_BYTES_MAX);
-            Optional<RangeResponse> response = Calls.unless(Status.Code.PERMISSION_DENIED,
-                    () -> Calls.unless(Status.Code.OUT_OF_RANGE, () -> keys.range(request)))
+            return Calls.unless(Status.Code.PERMISSION_DENIED,
+                    () -> Calls.unless(Status.Code.OUT_OF_RANGE,
+                            () -> Calls.await(send(event, at))))
                     .flatMap(found -> found);
-            readBytes += response.map(RangeResponse::getSerializedSize).orElse(0);
-            return response;
+        }
+
+        private Future<RangeResponse> send(BackupEvent event, long at) {
+            return reads.computeIfAbsent(RangeRequest.newBuilder().setKey(event.getKey())
+                    .setRevision(at).setKeysOnly(!event.hasFingerprint()).build(), keys::range);
         }
     }
 }

@@ -80,7 +80,7 @@ class ContinuityTest {
     }
 
     @Test
-    void onlyTheLongestPausesCostARead() {
+    void onlyTheLongestPausesCostAComparison() {
         for (long revision = 10; revision < 100; revision++) {
             arrive(revision, 1, 60_000 + revision * Continuity.PAUSE_MILLIS_MIN);
         }
@@ -88,7 +88,8 @@ class ContinuityTest {
 
         assertThatThrownBy(() -> continuity.confirm(source))
                 .hasMessageEndingWith("up to revision 9");
-        assertThat(proxy.keyReadCount).hasValue(Continuity.PAUSES_MAX);
+        assertThat(proxy.keyReadCount).hasValueBetween(Continuity.PAUSES_MAX,
+                Continuity.PAUSES_MAX * Tail.EVENTS_MAX);
     }
 
     private void answer(long revision, long term, long index) {
