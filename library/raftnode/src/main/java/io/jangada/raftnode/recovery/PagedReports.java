@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * a group reports      if
  * at once              it starts, or its right to vote, its loss or its members change
- * at once to one peer  that peer's report has changed, and the group still asks, or its binding is cleared
- * within a second      its term or commit index has moved
+ * at once to one peer  that peer's report has changed, and the group still asks
+ * within a second      its term or commit index has moved, or its binding is cleared and a peer's report has changed
  * once a second        it has a recorded loss, or it still asks and has its turn
  * </pre>
  *
@@ -148,9 +148,10 @@ public final class PagedReports {
             deserted.add(id);
         } else if (isOutside && !outside(peer).contains(id)) {
             share(known.group(), known.urgent());
-        } else if ((asking.contains(id) || known.group().ownBinding().isCleared())
-                && known.peers().contains(peer)) {
+        } else if (asking.contains(id) && known.peers().contains(peer)) {
             sender(peer).report(known.group());
+        } else if (known.group().ownBinding().isCleared()) {
+            moved.add(id); // At once, two such members would echo each other's reports under load.
         }
     }
 
