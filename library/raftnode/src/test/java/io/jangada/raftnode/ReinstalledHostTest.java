@@ -70,15 +70,68 @@ class ReinstalledHostTest {
         hosts.awaitLines(1, 1, "true", "with its acknowledgement");
     }
 
-    /** The disk may be a former one, and member 3 may know its successor. */
+    /** Its log's first voters have all reported, but the group may have got others since. */
     @Test
-    void movedGroupIsStrayIfAVoterIsSilentSinceTheHostStarted() throws IOException {
+    void movedGroupIsStrayIfItIsNotRunning() throws IOException {
+        moveToNewDisk();
+        hosts.crash(1);
+        hosts.open(1);
+        hosts.pause();
+
+        proveLoss();
+        hosts.startStored(1);
+        hosts.pause();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    private void moveToNewDisk() throws IOException {
         hosts.wipe(1);
         open(2, 3, 4);
         hosts.begin(1, 2, 3, 4);
         hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
         hosts.done(hosts.lead(2, 1).membership().move(4, Hosts.member(1), Cluster.LONG));
         hosts.pause();
+    }
+
+    @Test
+    void groupThatTheStrangerHasDestroyedDoesNotCount() throws IOException {
+        open(OUTSIDER);
+        hosts.start(OUTSIDER, Hosts.config(1, GroupStart.NEW, OUTSIDER));
+        hosts.write(OUTSIDER, 1, "earlier");
+        hosts.destroy(1, OUTSIDER);
+        hosts.crash(OUTSIDER);
+        moveToNewDisk();
+
+        proveLoss();
+
+        assertThat(isLeftBehind()).isFalse();
+        assertThat(hosts.node(1, 1).running().recovery().bindings().ownLogId()).isPositive();
+    }
+
+    @Test
+    void repairIsNoMove() throws IOException {
+        hosts.wipe(1);
+        open(2, 3);
+        hosts.begin(1, 1, 2, 3);
+        hosts.write(2, 1, "first");
+        hosts.pause();
+        hosts.destroy(1, 1);
+        hosts.pause();
+        hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1, 2, 3));
+        hosts.awaitVote(1, 1);
+        snapshotAndRestart();
+        assertThat(hosts.node(1, 1).running().recovery().bindings().ownLogId()).isPositive();
+
+        proveLoss();
+
+        assertThat(isLeftBehind()).isTrue();
+    }
+
+    /** The disk may be a former one, and member 3 may know its successor. */
+    @Test
+    void movedGroupIsStrayIfAVoterIsSilentSinceTheHostStarted() throws IOException {
+        moveToNewDisk();
         hosts.crash(3);
         snapshotAndRestart();
 

@@ -244,10 +244,16 @@ public final class LossCheck {
         StrayLogs strays = ledger.strays();
         // At once: a leader that never met this member may begin the repair.
         boolean areMarked = !witnesses.isLoneStranger(peer) || !strays.mayHaveBegunAgain(run)
-                || strays.markAfterProof(answer.usedGroups()::mayContain, this::mayProveLoss);
+                || strays.markAfterProof(answer.usedGroups()::mayContain, this::knowsThisDirectory);
         if (areMarked && isRecorded && !file.isFull() && spared.mark()) {
             record(run, started);
         }
+    }
+
+    /* A peer that has lost its own disk gives way to this run, even if it has named the true directory. */
+    private boolean knowsThisDirectory(long peer) {
+        Run named = ledger.namedBy(peer);
+        return named != null && file.saved().remembers(named) && !witnesses.isExcused(peer);
     }
 
     /* Returns false if the group cannot tell yet whether it has lost data. */

@@ -323,7 +323,10 @@ public final class PromiseLedger {
             return GroupSet.ANY;
         }
         Set<Long> used = new HashSet<>(of(peer).promisedGroups());
-        strays.stored().get().forEach(log -> used.add(log.group()));
+        // The WAL keeps an empty log of a destroyed group.
+        strays.stored().get().stream().filter(log -> log.lastIndex() > 0)
+                .forEach(log -> used.add(log.group()));
+        groups.stream().forEach(group -> used.add(group.id()));
         return used.size() * Long.BYTES > roomBytes ? GroupSet.ANY : GroupSet.of(used);
     }
 

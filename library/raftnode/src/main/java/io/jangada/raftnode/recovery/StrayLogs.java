@@ -63,22 +63,21 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
      * directories, which then all meet. Unmarked, they would repair each other, and overwrite the true volumes.
      *
      * @param strangerHas tests whether the stranger may have a group, or remember the lost disk in it
-     * @param mayProveLoss tests whether a peer is yet to accept this run. A former disk that returns has met all voters, but long ago
+     * @param knowsThisDirectory tests whether a peer has reported to this run, and knows no other directory of this member. A former disk
+     *     that returns has met all voters too, but long ago
      * @return whether the marks are durable
      */
-    boolean markAfterProof(LongPredicate strangerHas, LongPredicate mayProveLoss) {
-        return mark(suspects().stream().filter(log -> !bindings.hasMovedHere(log.group())
-                || strangerHas.test(log.group()) || otherVoters(log).anyMatch(mayProveLoss::test))
-                .map(StoredGroup::group).toList(), Doubt.STRAY);
+    boolean markAfterProof(LongPredicate strangerHas, LongPredicate knowsThisDirectory) {
+        return mark(numbers(suspects()).stream().filter(id -> !bindings.hasMovedHere(id)
+                || strangerHas.test(id) || !allOtherVoters(id, knowsThisDirectory)).toList(),
+                Doubt.STRAY);
     }
 
-    /* The log's snapshot may name a dead voter that this member has replaced. */
-    private Stream<Long> otherVoters(StoredGroup log) {
-        Recovery group = groups.get(log.group());
-        Stream<Long> voters = group == null
-                ? voters(log)
-                : group.status().electorate().voters().stream();
-        return voters.filter(voter -> voter != file.saved().identity.memberId());
+    /* Only a running group knows its present voters. */
+    private boolean allOtherVoters(long id, LongPredicate test) {
+        Recovery group = groups.get(id);
+        return group != null && group.status().electorate().voters().stream()
+                .allMatch(voter -> voter == file.saved().identity.memberId() || test.test(voter));
     }
 
     /** Whether each log with a loss and with entries has its mark on the disk. */

@@ -85,9 +85,10 @@ public final class BindingsFile {
         return update(group, before -> new Table(own, byMember, before.doubt()));
     }
 
-    /** Whether a leader has moved {@code group} to this disk, or has repaired it here. */
+    /** Whether a leader has moved {@code group} to this disk, and has not given its log an ID in a repair since. */
     public boolean hasMovedHere(long group) {
-        return !get(group).own().equals(EntryId.ZERO);
+        EntryId own = get(group).own();
+        return own.term() != 0 && own.index() == 0;
     }
 
     public Doubt doubt(long group) {
