@@ -354,9 +354,8 @@ class SchedulerTest {
                         1 + random.nextInt(amountMax)));
             }
             LaneQueue queue = scheduler.queue(lane);
-            assertThat(queue.used()).isLessThan(
-                    (lane == Lane.SMALL_RESPONSES ? LaneQueue.RESERVE_FACTOR : 1) * queue.capacity
-                            + amountMax);
+            assertThat(queue.used()).as("%s", lane)
+                    .isLessThan(queue.capacity + reserveOf(queue) + amountMax);
         }
         endAll();
         assertThat(scheduler.load().lanes()).allMatch(lane -> lane.waiting() == 0);
@@ -364,6 +363,15 @@ class SchedulerTest {
         assertThat(scheduler.load().lanes()).allMatch(lane -> lane.used() == 0);
         assertThat(scheduler.clients())
                 .allMatch(one -> one.connections() == 0 && one.heldBytes() == 0);
+    }
+
+    /* Short requests may pass a lane that is full of uploads, until they hold a quarter of it. */
+    private static long reserveOf(LaneQueue queue) {
+        return switch (queue.lane) {
+            case SMALL_RESPONSES -> (LaneQueue.RESERVE_FACTOR - 1) * queue.capacity;
+            case LARGE_REQUESTS -> queue.capacity / 4 + (64 << 10);
+            default -> 0;
+        };
     }
 
     private static ClientName client(String name) {
