@@ -154,7 +154,7 @@ public record Moments(Clock clock, LocalZone localZone,
                     "is a local time, but \"date\" uses the offset " + offset
                             + " for it, and Java uses "
                             + own + " (" + localZone.id()
-                            + "). Add the offset that you mean, as in \"14:05"
+                            + "). Add the offset that you mean, as in \"2026-03-01 14:05"
                             + offset + "\"");
         });
     }

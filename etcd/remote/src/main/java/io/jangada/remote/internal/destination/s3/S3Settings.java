@@ -110,9 +110,20 @@ public record S3Settings(String endpoint, String region, String caFile, String a
         return flag("--s3-cacert", caFile).or(this::configuredCaFile);
     }
 
+    /** A store without TLS does not need the profile's file, which may exist only on other machines. */
+    Optional<Value> caFileOfStore() {
+        return chosenEndpoint().filter(url -> url.getScheme().equals("http")).isPresent()
+                ? flag("--s3-cacert", caFile).or(() -> variable("AWS_CA_BUNDLE"))
+                : chosenCaFile();
+    }
+
     /** The CAs that other AWS tools use. */
     Optional<Value> configuredCaFile() {
-        return variable("AWS_CA_BUNDLE").or(() -> AwsProfile.setting("ca_bundle"));
+        String home = variable("HOME").map(Value::text).orElse(System.getProperty("user.home"));
+        return variable("AWS_CA_BUNDLE").or(() -> AwsProfile.setting("ca_bundle")
+                .map(file -> file.text().startsWith("~/")
+                        ? new Value(file.source(), home + file.text().substring(1))
+                        : file));
     }
 
     private static Optional<Value> flag(String name, String text) {

@@ -58,6 +58,16 @@ class AwsProfileTest {
     }
 
     @Test
+    void bundleMayBeInTheHomeDirectoryAndAStoreWithoutTlsNeedsNone() throws IOException {
+        use("ca_bundle = ~/ca.pem");
+        Map<String, String> home = Map.of("HOME", "/home/me");
+
+        assertThat(settings("https://store.test", "", home).caFileOfStore().orElseThrow().text())
+                .isEqualTo("/home/me/ca.pem");
+        assertThat(settings("http://store.test", "", home).caFileOfStore()).isEmpty();
+    }
+
+    @Test
     void ignoringConfiguredEndpointsSparesTheFlag() throws IOException {
         use("ignore_configured_endpoint_urls = true");
         Map<String, String> variables = Map.of("AWS_ENDPOINT_URL", "https://variable.test");
