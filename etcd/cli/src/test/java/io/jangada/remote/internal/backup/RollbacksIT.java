@@ -128,6 +128,19 @@ class RollbacksIT extends BackupScenario {
     }
 
     @Test
+    void nextConnectionProvesASnapshotThatOutlastsItsOwn() throws IOException {
+        long revision = source.put("a").revision();
+        Tail watched = Tail.read(member.side(), revision, folder);
+        Connection lost = new Connection(site.job(), member.side(), watched);
+        try (Download snapshot = lost.download()) {
+            source.restart();
+            lost.end(new Connection(site.job(), member.side(), watched));
+
+            assertThat(lost.provedRevision(snapshot.content())).isEqualTo(revision);
+        }
+    }
+
+    @Test
     void snapshotMustFitBothTheSourceAndItsWatch() throws IOException {
         ModelledSource.Disk shared = source.copyDisk();
         long revision = source.put("first half").revision();

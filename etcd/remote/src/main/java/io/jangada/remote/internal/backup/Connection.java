@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.backup;
 
+import io.grpc.StatusRuntimeException;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Continuity;
 import io.jangada.remote.internal.reader.Download;
@@ -10,15 +11,21 @@ import io.jangada.remote.internal.reader.Tail;
 import io.jangada.server.backup.internal.SnapshotContent;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The source on the connections for which the chain is proved. For the upkeep's thread, unless a method says otherwise. */
 final class Connection {
-    private static final Duration WATCH_LAG_MAX = Duration.ofSeconds(30);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     private final Job job;
     private final Side side;
     private final Continuity continuity;
+    /** The next connection, once it is proved to continue this one; empty if none will be. */
+    private final CompletableFuture<Optional<Connection>> successor = new CompletableFuture<>();
     /** Written by the upkeep's thread; read by the command's. */
     private volatile Set<Long> runs;
     /** Written by the upkeep's thread; read by the command's. */
@@ -60,6 +67,11 @@ final class Connection {
         isOvertaken = true;
     }
 
+    /** For the command's thread. Only the first call counts. */
+    void end(@Nullable Connection next) {
+        successor.complete(Optional.ofNullable(next));
+    }
+
     void findRestartedMembers() {
         side.findRestartedMembers();
         runs = side.runs();
@@ -87,6 +99,21 @@ final class Connection {
      * <p>This waits until the watch has that revision. The short comparison after a reconnection then covers the snapshot too.
      */
     long provedRevision(SnapshotContent snapshot) {
+        try {
+            return prove(snapshot);
+        } catch (StatusRuntimeException failed) {
+            if (!mayAskOtherMembers || continuity.isBroken()) {
+                throw failed;
+            }
+            // The download may have taken longer than this connection has lasted.
+            return Calls
+                    .await(successor.copy().completeOnTimeout(Optional.empty(),
+                            WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS))
+                    .orElseThrow(() -> failed).provedRevision(snapshot);
+        }
+    }
+
+    private long prove(SnapshotContent snapshot) {
         long revision = snapshot.revision();
         if (Tail.unknownAt(revision).plus(snapshot.events(revision))
                 .compareWith(side) == Tail.Match.DIFFERENT) {
@@ -94,7 +121,7 @@ final class Connection {
             throw Calls.notYet("the member sent a snapshot whose revision " + revision
                     + " the source does not have. Check that all endpoints belong to one cluster");
         }
-        if (!continuity.awaitRevision(revision, Calls.deadline(WATCH_LAG_MAX))) {
+        if (!continuity.awaitRevision(revision, Calls.deadline(WAIT_MAX))) {
             throw Calls.notYet(
                     "the watch of the source has not reached the snapshot's revision " + revision);
         }

@@ -112,7 +112,11 @@ final class Recorder implements AutoCloseable {
 
     /** Follows the source on its present connection, until {@link #unfollow}. */
     void follow() {
-        connection = new Connection(job, source, Tail.of(tip()));
+        Connection next = new Connection(job, source, Tail.of(tip()));
+        if (connection != null) {
+            connection.end(appender.hasSeams() ? null : next);
+        }
+        connection = next;
         isFollowing = true;
         appender.follow(source, connection::runs, connection.continuity());
     }
@@ -334,6 +338,9 @@ final class Recorder implements AutoCloseable {
 
     @Override
     public void close() {
+        if (connection != null) {
+            connection.end(null);
+        }
         appender.close();
     }
 }

@@ -17,6 +17,8 @@ import java.util.TreeSet;
 
 /** Reads the identity of a running cluster. No call reads values or adds a log entry, so each round can afford them. Stateless. */
 public final class Identities {
+    private static final int STATUS_TRIES_MAX = 10;
+
     private Identities() {}
 
     /** The identity of {@code side} now. */
@@ -24,7 +26,7 @@ public final class Identities {
         // The order of these three calls puts the revision between the two indexes.
         long indexMin = side.freshStatus().getRaftAppliedIndex();
         long revision = side.revision();
-        StatusResponse after = side.freshStatus();
+        StatusResponse after = statusFrom(revision, side);
         BackupSource.Builder source = BackupSource.newBuilder().setRevision(revision)
                 .setIndexMin(indexMin).setIndexMax(after.getRaftIndex())
                 .setTerm(after.getRaftTerm());
@@ -68,10 +70,19 @@ public final class Identities {
 
     /** Whether the term or the index of {@code side} is below that in {@code header}. Behind a proxy, the member may only lag. */
     public static boolean hasFallenSince(BackupHeader header, Side side) {
-        side.revision(); // The member may lag.
-        StatusResponse now = side.freshStatus();
+        StatusResponse now = statusFrom(side.revision(), side);
         return now.getRaftTerm() < header.getSource().getTerm()
                 || now.getRaftIndex() < header.getSource().getIndexMin();
+    }
+
+    /* A proxy may ask a member that lags, and another one the next time. */
+    private static StatusResponse statusFrom(long revision, Side side) {
+        StatusResponse status = side.freshStatus();
+        for (int tries = 1; tries < STATUS_TRIES_MAX
+                && status.getHeader().getRevision() < revision; tries++) {
+            status = side.freshStatus();
+        }
+        return status;
     }
 
     private static long hash(Member member) {

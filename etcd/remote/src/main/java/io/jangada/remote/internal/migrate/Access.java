@@ -90,8 +90,8 @@ record Access(Move move) {
     private void reportEndedLeases() {
         Sets.difference(LeaseReader.ids(move.source()), LeaseReader.ids(move.target())).stream()
                 .sorted().forEach(id -> move.progress().say("warning: lease " + GoText.lease(id)
-                        + " has ended on the target during the switch, and its keys are deleted."
-                        + " Its holder has lost any lock or leadership"));
+                        + " has ended on the target during the switch, and its keys are deleted. Unless a client has just"
+                        + " revoked it, it has expired, and its holder has lost any lock"));
     }
 
     /** Undoes all that a move has done to {@code side}, without asking the other cluster. Each lease gets its full time. */

@@ -30,7 +30,7 @@ public final class Continuity {
     /** Each costs a short comparison. */
     static final int PAUSES_MAX = 4;
 
-    private record Pause(Tail before, long millis) {}
+    private record Pause(Tail before, long millis, boolean hasNewSender) {}
 
     private final List<Pause> unconfirmed = new ArrayList<>();
     /** By member ID. A proxy may ask another member each time, and one that lags is no rollback. */
@@ -69,7 +69,8 @@ public final class Continuity {
                 && header.getRaftTerm() == lastHeader.getRaftTerm();
         long pauseMillis = isSameSender ? Math.abs(millis - lastMillis) : Long.MAX_VALUE;
         if (pauseMillis >= PAUSE_MILLIS_MIN) {
-            unconfirmed.add(new Pause(tail, pauseMillis));
+            unconfirmed.add(
+                    new Pause(tail, pauseMillis, !isSameSender && lastHeader.getMemberId() != 0));
         }
         if (unconfirmed.size() > PAUSES_MAX) {
             unconfirmed
@@ -110,7 +111,14 @@ public final class Continuity {
     /** The part of {@link #confirm} that concerns the events that have arrived. It makes no call unless the watch has paused. */
     public void confirmPauses(Side source) {
         List<Pause> pauses = unconfirmed();
-        pauses.forEach(pause -> requireIn(source, pause.before()));
+        for (Pause pause : pauses) {
+            Tail before = pause.before();
+            if (compare(source, before) == Tail.Match.UNKNOWN && pause.hasNewSender()
+                    && !before.events().isEmpty()) {
+                noteRollback("its events come from another member or term after revision "
+                        + before.revision() + ", which it has compacted");
+            }
+        }
         synchronized (this) {
             unconfirmed.removeAll(pauses);
             if (rollback != null) {
@@ -126,14 +134,17 @@ public final class Continuity {
 
     /** Like {@link #confirm}, and also compares the last events. */
     public void confirmTail(Side source) {
-        requireIn(source, tail());
+        var unusedMatch = compare(source, tail());
         confirm(source);
     }
 
-    private void requireIn(Side source, Tail received) {
-        if (received.compareWith(source) == Tail.Match.DIFFERENT) {
+    /* Notes a difference as a rollback. */
+    private Tail.Match compare(Side source, Tail received) {
+        Tail.Match match = received.compareWith(source);
+        if (match == Tail.Match.DIFFERENT) {
             noteRollback("it no longer has the events up to revision " + received.revision());
         }
+        return match;
     }
 
     private synchronized void noteRollback(String sign) {

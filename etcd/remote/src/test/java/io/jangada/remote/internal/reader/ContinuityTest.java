@@ -3,6 +3,7 @@ package io.jangada.remote.internal.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.ResponseHeader;
@@ -65,6 +66,18 @@ class ContinuityTest {
 
         assertThatThrownBy(() -> continuity.confirm(source))
                 .hasMessageContaining("no longer has the events up to revision 9");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    void compactionOfTheEventsBeforeAPauseCountsOnlyWithAnotherSender(long sender,
+            boolean isBroken) {
+        arrive(10, sender, 60_000);
+        answer(10, 5, 80);
+        proxy.compactRevision = 10;
+
+        assertThat(catchThrowable(() -> continuity.confirm(source)) != null).isEqualTo(isBroken);
+        assertThat(continuity.isBroken()).isEqualTo(isBroken);
     }
 
     @Test

@@ -36,6 +36,7 @@ final class ScriptedMember implements AutoCloseable {
     volatile List<String> errors = List.of();
     volatile Consumer<StreamObserver<SnapshotResponse>> snapshot = out -> {};
     volatile long revision;
+    volatile long compactRevision;
     volatile long id;
     volatile long leader = 1;
     volatile long term;
@@ -55,7 +56,9 @@ final class ScriptedMember implements AutoCloseable {
                 .addService(new KVGrpc.KVImplBase() {
                     @Override
                     public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
-                        if (read.isOk() || request.getSerializable()) {
+                        if (request.getRevision() > 0 && request.getRevision() < compactRevision) {
+                            out.onError(Status.OUT_OF_RANGE.asException());
+                        } else if (read.isOk() || request.getSerializable()) {
                             keyReadCount.addAndGet(request.getCountOnly() ? 0 : 1);
                             out.onNext(RangeResponse.newBuilder().addAllKvs(keys)
                                     .setHeader(ResponseHeader.newBuilder().setRevision(revision))
