@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The reconnections among the waiting rounds that need a full comparison, which must wait until
- * DEST has the rounds before each. No later round may be stored until then. For the command's thread.
+ * The reconnections among the waiting rounds that need a full comparison, which must wait until DEST has the rounds before each.
+ * No later round may be stored until then. For the command's thread.
  */
 final class Seams {
     /** Each comparison reads as much as a restore. */

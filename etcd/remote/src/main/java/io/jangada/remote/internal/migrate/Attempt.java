@@ -87,7 +87,7 @@ final class Attempt {
         }
     }
 
-    /* "migrate follow" may have been killed. The last renewal comes just before the pause, which many leases would exceed. */
+    /* "migrate follow" may have been killed. Renewing many leases takes too long for the pause, so it happens just before. */
     private void renewLeases() {
         if (!move.target().isJangada()) {
             Renewals.renewAll(move.target());

@@ -51,7 +51,7 @@ public final class Follow {
     private @Nullable Hashes hashes;
     /** Outlasts failures of the target. */
     private @Nullable Changes changes;
-    /** Of that watch. */
+    /** Checks that the events of {@link #changes} belong to one history. */
     private Continuity continuity = new Continuity(Tail.unknownAt(0));
 
     /**

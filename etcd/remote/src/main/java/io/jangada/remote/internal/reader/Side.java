@@ -255,7 +255,7 @@ public final class Side {
         }
     }
 
-    /** Whether one of these earlier {@link #runs} goes on. Then no restore has happened, but a proxy or a VM's snapshot can hide one. */
+    /** Whether one of these earlier {@link #runs} seems to go on. A proxy or a VM's snapshot can hide a restart. */
     public boolean hasRunSince(Collection<Long> earlier) {
         return !Collections.disjoint(runs(), earlier);
     }
