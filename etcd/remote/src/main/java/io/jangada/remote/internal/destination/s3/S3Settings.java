@@ -2,6 +2,7 @@
 package io.jangada.remote.internal.destination.s3;
 
 import io.jangada.remote.internal.output.CommandFailure;
+import java.io.File;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -110,20 +111,22 @@ public record S3Settings(String endpoint, String region, String caFile, String a
         return flag("--s3-cacert", caFile).or(this::configuredCaFile);
     }
 
-    /** A store without TLS does not need the profile's file, which may exist only on other machines. */
-    Optional<Value> caFileOfStore() {
-        return chosenEndpoint().filter(url -> url.getScheme().equals("http")).isPresent()
-                ? flag("--s3-cacert", caFile).or(() -> variable("AWS_CA_BUNDLE"))
-                : chosenCaFile();
+    /** The CAs that other AWS tools use. A store without TLS does not need the profile's file, which may exist only on other machines. */
+    Optional<Value> configuredCaFile() {
+        return variable("AWS_CA_BUNDLE").map(this::inHome)
+                .or(() -> AwsProfile.setting("ca_bundle").map(this::inHome)
+                        .filter(file -> !isPlain() || new File(file.text()).exists()));
     }
 
-    /** The CAs that other AWS tools use. */
-    Optional<Value> configuredCaFile() {
+    private boolean isPlain() {
+        return chosenEndpoint().filter(url -> url.getScheme().equals("http")).isPresent();
+    }
+
+    private Value inHome(Value file) {
         String home = variable("HOME").map(Value::text).orElse(System.getProperty("user.home"));
-        return variable("AWS_CA_BUNDLE").or(() -> AwsProfile.setting("ca_bundle")
-                .map(file -> file.text().startsWith("~/")
-                        ? new Value(file.source(), home + file.text().substring(1))
-                        : file));
+        return file.text().startsWith("~/")
+                ? new Value(file.source(), home + file.text().substring(1))
+                : file;
     }
 
     private static Optional<Value> flag(String name, String text) {

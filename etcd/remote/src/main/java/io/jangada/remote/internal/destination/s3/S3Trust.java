@@ -25,7 +25,7 @@ final class S3Trust {
 
     /** Empty if the JDK's CAs apply. */
     static Optional<TrustManager[]> forStore(S3Settings settings) {
-        return settings.caFileOfStore().map(file -> managers(read(file)));
+        return settings.chosenCaFile().map(file -> managers(read(file)));
     }
 
     /** Here --s3-cacert adds to the other CAs, because a private gateway to S3 may go with Amazon's STS. */

@@ -62,9 +62,12 @@ class AwsProfileTest {
         use("ca_bundle = ~/ca.pem");
         Map<String, String> home = Map.of("HOME", "/home/me");
 
-        assertThat(settings("https://store.test", "", home).caFileOfStore().orElseThrow().text())
+        assertThat(settings("https://store.test", "", home).chosenCaFile().orElseThrow().text())
                 .isEqualTo("/home/me/ca.pem");
-        assertThat(settings("http://store.test", "", home).caFileOfStore()).isEmpty();
+        assertThat(S3Trust.forStore(settings("http://store.test", "", home))).isEmpty();
+        assertThat(S3Trust.forSts(settings("http://store.test", "", home))).isEmpty();
+        assertThat(settings("", "", Map.of("HOME", "/home/me", "AWS_CA_BUNDLE", "~/other.pem"))
+                .chosenCaFile().orElseThrow().text()).isEqualTo("/home/me/other.pem");
     }
 
     @Test
