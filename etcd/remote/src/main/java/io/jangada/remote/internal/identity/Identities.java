@@ -2,13 +2,12 @@
 package io.jangada.remote.internal.identity;
 
 import com.google.common.hash.Hashing;
-import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.Member;
-import io.jangada.api.etcd.MemberListRequest;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupSource;
 import io.jangada.api.internal.StandbyState;
+import io.jangada.remote.internal.reader.MemberList;
 import io.jangada.remote.internal.reader.Side;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -30,9 +29,9 @@ public final class Identities {
         BackupSource.Builder source = BackupSource.newBuilder().setRevision(revision)
                 .setIndexMin(indexMin).setIndexMax(after.getRaftIndex())
                 .setTerm(after.getRaftTerm());
-        ClusterGrpc.newBlockingStub(side.channel())
-                .memberList(MemberListRequest.getDefaultInstance())
-                .getMembersList().forEach(member -> source.addMembers(hash(member)));
+        MemberList list = MemberList.of(side);
+        list.members().forEach(member -> source.addMembers(hash(member)));
+        source.setIsProxy(list.isOfProxy());
         side.client().endpoints().forEach(endpoint -> source.addEndpoints(hash(endpoint)));
         if (side.isJangada()) {
             Optional.of(side.standby()).filter(StandbyState::hasOrigin).map(StandbyState::getOrigin)

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * and then resumes the watch at the next revision, without a word (etcd: watchGrpcStream.run).
  *
  * <p>Such a cluster first shows a lower revision, term or index. If it has caught up before anybody asks, the watch has still paused, or
- * now comes from another member or term. So this class also compares the last events before the longest pauses.
+ * now comes from another member or term. So this class also compares the last events before the longest pauses, and after
+ * each election.
  *
  * <p>Thread-safe: one lock, which no call to the cluster holds. gRPC's threads add the events, and any thread may confirm them.
  */
@@ -38,6 +39,9 @@ public final class Continuity {
     private Tail tail;
     private ResponseHeader lastHeader = ResponseHeader.getDefaultInstance();
     private long lastMillis;
+    /** The Raft terms at the first and at the latest {@link #confirm}; 0 before it. */
+    private long firstTerm;
+    private long confirmedTerm;
     private @Nullable String rollback;
     private boolean hasEnded;
 
@@ -69,8 +73,10 @@ public final class Continuity {
                 && header.getRaftTerm() == lastHeader.getRaftTerm();
         long pauseMillis = isSameSender ? Math.abs(millis - lastMillis) : Long.MAX_VALUE;
         if (pauseMillis >= PAUSE_MILLIS_MIN) {
-            unconfirmed.add(
-                    new Pause(tail, pauseMillis, !isSameSender && lastHeader.getMemberId() != 0));
+            boolean hasNewSender = lastHeader.getMemberId() == 0
+                    ? firstTerm != 0 && header.getRaftTerm() != firstTerm
+                    : !isSameSender;
+            unconfirmed.add(new Pause(tail, pauseMillis, hasNewSender));
         }
         if (unconfirmed.size() > PAUSES_MAX) {
             unconfirmed
@@ -92,10 +98,21 @@ public final class Continuity {
         requireNoFall("revision", received, revision);
         requireNoFall("Raft term", last.getRaftTerm(), status.getRaftTerm());
         requireNoFall("Raft index", last.getRaftIndex(), status.getRaftIndex());
-        synchronized (this) {
-            statuses.put(status.getHeader().getMemberId(), status);
+        if (isElection(status)) { // A restored cluster may have reached the old revision, and stay idle there.
+            var unusedMatch = compare(source, tail());
         }
+        record(status);
         confirmPauses(source);
+    }
+
+    private synchronized boolean isElection(StatusResponse status) {
+        return confirmedTerm != 0 && status.getRaftTerm() != confirmedTerm;
+    }
+
+    private synchronized void record(StatusResponse status) {
+        statuses.put(status.getHeader().getMemberId(), status);
+        confirmedTerm = status.getRaftTerm();
+        firstTerm = firstTerm == 0 ? confirmedTerm : firstTerm;
     }
 
     private synchronized Map<Long, StatusResponse> statuses() {
@@ -113,8 +130,9 @@ public final class Continuity {
         List<Pause> pauses = unconfirmed();
         for (Pause pause : pauses) {
             Tail before = pause.before();
+            // Without a proxy, the open watch shows that the member has kept running, so another term is only an election.
             if (compare(source, before) == Tail.Match.UNKNOWN && pause.hasNewSender()
-                    && !before.events().isEmpty()) {
+                    && !before.events().isEmpty() && MemberList.of(source).isOfProxy()) {
                 noteRollback("its events come from another member or term after revision "
                         + before.revision() + ", which it has compacted");
             }

@@ -51,6 +51,7 @@ class ContinuityTest {
     void memberThatLagsIsNoRollback() {
         proxy.id = 2;
         answer(9, 4, 30);
+        proxy.keys = List.of(put(9));
 
         continuity.confirm(source);
 
@@ -69,15 +70,38 @@ class ContinuityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, false", "2, true"})
-    void compactionOfTheEventsBeforeAPauseCountsOnlyWithAnotherSender(long sender,
-            boolean isBroken) {
-        arrive(10, sender, 60_000);
+    @CsvSource({"1, 5, true, false", "2, 5, true, true", "1, 6, true, true", "1, 6, false, false"})
+    void compactionOfTheEventsBeforeAPauseCountsOnlyWithAnotherSenderBehindAProxy(long sender,
+            long term, boolean isProxy, boolean isBroken) {
+        proxy.isProxy = isProxy;
+        continuity.arrived(event(10, sender, term), 60_000);
         answer(10, 5, 80);
         proxy.compactRevision = 10;
 
         assertThat(catchThrowable(() -> continuity.confirm(source)) != null).isEqualTo(isBroken);
         assertThat(continuity.isBroken()).isEqualTo(isBroken);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, false", "6, true"})
+    void firstEventOfAConnectionMustHaveTheTermOfItsFirstPoll(long term, boolean isBroken) {
+        proxy.isProxy = true;
+        Continuity fresh = new Continuity(continuity.tail());
+        fresh.confirm(source);
+        fresh.arrived(event(10, 1, term), 0);
+        answer(10, term, 80);
+        proxy.compactRevision = 10;
+
+        assertThat(catchThrowable(() -> fresh.confirm(source)) != null).isEqualTo(isBroken);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false", "other, true"})
+    void idleSourceMustHaveTheLastEventAfterAnElection(String value, boolean isBroken) {
+        proxy.keys = List.of(put(9).toBuilder().setValue(ByteString.copyFromUtf8(value)).build());
+        answer(9, 6, 80);
+
+        assertThat(catchThrowable(() -> continuity.confirm(source)) != null).isEqualTo(isBroken);
     }
 
     @Test
@@ -112,9 +136,13 @@ class ContinuityTest {
     }
 
     private void arrive(long revision, long sender, long millis) {
-        continuity.arrived(WatchResponse.newBuilder()
-                .setHeader(ResponseHeader.newBuilder().setMemberId(sender))
-                .addEvents(Event.newBuilder().setKv(put(revision))).build(), millis);
+        continuity.arrived(event(revision, sender, 5), millis);
+    }
+
+    private static WatchResponse event(long revision, long sender, long term) {
+        return WatchResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder().setMemberId(sender).setRaftTerm(term))
+                .addEvents(Event.newBuilder().setKv(put(revision))).build();
     }
 
     private static KeyValue put(long revision) {

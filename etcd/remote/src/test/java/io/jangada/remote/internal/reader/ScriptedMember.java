@@ -6,8 +6,12 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.Member;
+import io.jangada.api.etcd.MemberListRequest;
+import io.jangada.api.etcd.MemberListResponse;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.ResponseHeader;
@@ -38,6 +42,7 @@ final class ScriptedMember implements AutoCloseable {
     volatile long revision;
     volatile long compactRevision;
     volatile long id;
+    volatile boolean isProxy;
     volatile long leader = 1;
     volatile long term;
     volatile long index;
@@ -83,6 +88,14 @@ final class ScriptedMember implements AutoCloseable {
                         ((ServerCallStreamObserver<SnapshotResponse>) out)
                                 .setOnCancelHandler(() -> snapshotCancelled.complete(true));
                         snapshot.accept(out);
+                    }
+                }).addService(new ClusterGrpc.ClusterImplBase() {
+                    @Override
+                    public void memberList(MemberListRequest request,
+                            StreamObserver<MemberListResponse> out) {
+                        out.onNext(MemberListResponse.newBuilder()
+                                .addMembers(Member.newBuilder().setID(isProxy ? 0 : id)).build());
+                        out.onCompleted();
                     }
                 }).addService(new WatchGrpc.WatchImplBase() {
                     @Override
