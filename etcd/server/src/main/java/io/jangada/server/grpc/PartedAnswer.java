@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * A response that the member plans, and then reads and sends part by part, all from one view (ADR 10). It keeps one turn for memory from
  * its plan to its end, which covers its largest part. So a response that has begun waits only for a reader thread and for its client.
  *
+ * <p>The plan is a long read. Each part is a short read, because among the long reads it would wait for a whole scan every time.
+ *
  * <p>Its steps run on the readers, one at a time. Any thread may release it: a lock keeps the view open during a step.
  */
 final class PartedAnswer<T extends Message> implements LongAnswer {
@@ -110,7 +112,7 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
     @Override
     public void next(Consumer<ByteString> part) {
         // The call has its status already. After a failure the part is empty, so that the client sees an incomplete message.
-        ReaderTurn.ask(call.failingWith(failure -> part.accept(ByteString.EMPTY)), Lane.LONG_READS,
+        ReaderTurn.ask(call.failingWith(failure -> part.accept(ByteString.EMPTY)), Lane.SHORT_READS,
                 reader -> {
                     step(() -> part.accept(pieces.next(Objects.requireNonNull(view))));
                     reader.endOnLoop();

@@ -120,7 +120,9 @@ class ScheduledReadsTest {
                 .mapToObj(i -> one.call("agent" + i, one.kv::range, prefix(name).build())).toList();
         lists.forEach(TicketClient::freeze);
         one.run(1);
-        assertThat(one.load(Lane.LARGE_RESPONSES).used()).isBetween(4L << 20, 12L << 20);
+        // The last turn may exceed the capacity. A part that waits for its client counts beside the turn, which covers the next part.
+        assertThat(one.load(Lane.LARGE_RESPONSES).used()).isBetween(4L << 20,
+                2 * (one.load(Lane.LARGE_RESPONSES).capacity() + 701_000));
 
         for (var list : lists) {
             list.thaw();
@@ -211,6 +213,22 @@ class ScheduledReadsTest {
         one.run(1);
         assertThat(deletion.hasParts()).isTrue();
         assertThat(deletion.response().getPrevKvsCount()).isEqualTo(3);
+    }
+
+    @Test
+    void partsOfAListWaitForNoScan() {
+        one.fill("large", 9, 800_000);
+        var list = range(prefix("large").build());
+        list.freeze();
+        one.run(1);
+        assertThat(list.hasParts()).isTrue();
+
+        Turn scans = one.occupy(Lane.LONG_READS);
+        list.thaw();
+        one.run(1);
+
+        assertThat(list.response().getKvsCount()).isEqualTo(9);
+        scans.end();
     }
 
     @Test
