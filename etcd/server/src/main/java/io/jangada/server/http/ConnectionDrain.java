@@ -81,9 +81,12 @@ final class ConnectionDrain {
         }
         OpenCalls calls = OpenCalls.of(channel);
         calls.mark();
-        goAway(http2, Integer.MAX_VALUE);
+        ChannelHandlerContext context = channel.pipeline().context(http2);
+        var ignored = http2.goAway(context, Integer.MAX_VALUE, Http2Error.NO_ERROR.code(),
+                Unpooled.EMPTY_BUFFER, channel.newPromise());
         ping(http2, () -> {
-            goAway(http2, http2.connection().remote().lastStreamCreated());
+            StreamLimit.acceptNoMore(http2, context);
+            channel.flush();
             afterCalls(calls.hasHadAny()
                     ? () -> ping(http2, () -> drained.complete(null))
                     : () -> drained.complete(null));
@@ -97,12 +100,6 @@ final class ConnectionDrain {
             var ignored = channel.close();
         }
         drained.complete(null);
-    }
-
-    private void goAway(Http2ConnectionHandler http2, int lastStream) {
-        var ignored = http2.goAway(channel.pipeline().context(http2), lastStream,
-                Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, channel.newPromise());
-        channel.flush();
     }
 
     /** Runs {@code next} when the client has answered a ping. Only an idle client has a timeout: a busy one may still be reading responses. */

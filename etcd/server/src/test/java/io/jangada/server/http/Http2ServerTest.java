@@ -37,6 +37,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2FrameWriter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
@@ -566,6 +567,27 @@ class Http2ServerTest {
 
         assertThat(calls).isEmpty();
         assertThat(codec.connection().local().lastStreamKnownByPeer()).isZero();
+    }
+
+    @Test
+    void callBehindTheLastGoAwayLeavesTheOpenCallsAlone() {
+        begin(1, headers("/etcdserverpb.KV/Put"));
+        var drained = ConnectionDrain.begin(server);
+        exchange();
+
+        // The client's codec would begin no call after a GOAWAY.
+        Http2FrameWriter writer = codec.encoder().frameWriter();
+        var ignored = writer.writeHeaders(context, 3, headers(RANGE), 0, false,
+                context.newPromise());
+        ignored = writer.writeData(context, 3, Unpooled.wrappedBuffer(message(1)), 0, true,
+                context.newPromise());
+        send(1, message(1), true);
+        calls.getFirst().call.close(Status.OK, new Metadata());
+        exchange();
+
+        assertThat(calls).hasSize(1);
+        assertThat(frames).containsExactly("go away ", "ping", "go away ", "end 0 null", "ping");
+        assertThat(drained).isDone();
     }
 
     private void announce(Http2Settings settings) {
