@@ -2,10 +2,20 @@
 package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.jangada.api.election.CampaignRequest;
+import io.jangada.api.election.ElectionGrpc;
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.lock.LockGrpc;
+import io.jangada.api.lock.LockRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +40,33 @@ class CleanStopTest {
             assertThat(Duration.ofNanos(System.nanoTime() - begunNanos))
                     .isGreaterThanOrEqualTo(Duration.ofSeconds(5));
             assertThat(member.server().stopped()).isCompleted();
+        }
+    }
+
+    @Test
+    void waitingCallsLeaveTheirQueues(@TempDir Path folder) throws Exception {
+        ByteString name = ByteString.copyFromUtf8("queue");
+        RangeRequest places = RangeRequest.newBuilder().setKey(name)
+                .setRangeEnd(ByteString.copyFromUtf8("queue0")).build();
+        ByteString held;
+        try (OneMember member = OneMember.start(folder)) {
+            LockRequest lock = LockRequest.newBuilder().setName(name).build();
+            held = LockGrpc.newBlockingStub(member.channel()).lock(lock).getKey();
+            List<Future<?>> waiting = List.of(LockGrpc.newFutureStub(member.channel()).lock(lock),
+                    ElectionGrpc.newFutureStub(member.channel())
+                            .campaign(CampaignRequest.newBuilder().setName(name).build()));
+            while (KVGrpc.newBlockingStub(member.channel()).range(places).getCount() < 3) {
+                assertThat(waiting).noneMatch(Future::isDone);
+            }
+
+            member.server().close();
+
+            assertThat(waiting).allSatisfy(call -> assertThatThrownBy(call::get)
+                    .hasRootCauseMessage("UNAVAILABLE: etcdserver: server stopped"));
+        }
+        try (OneMember member = OneMember.start(folder)) {
+            assertThat(KVGrpc.newBlockingStub(member.channel()).range(places).getKvsList())
+                    .extracting(place -> place.getKey()).containsExactly(held);
         }
     }
 

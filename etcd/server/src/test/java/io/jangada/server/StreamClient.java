@@ -26,7 +26,11 @@ public final class StreamClient<T> extends ServerCallStreamObserver<T>
     }
 
     public StreamClient(Ticket ticket) {
-        context = new RequestContext(Context.ROOT, ticket, null);
+        this(new RequestContext(Context.ROOT, ticket, null));
+    }
+
+    public StreamClient(RequestContext context) {
+        this.context = context;
     }
 
     @Override

@@ -81,6 +81,11 @@ final class Predecessors {
                 });
     }
 
+    /** Whether an earlier place existed at the last look. */
+    boolean isWaiting() {
+        return !over;
+    }
+
     /** Stops waiting. */
     void cancel() {
         over = true;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client that waits for its turn in a queue. If the client disconnects, or its lease or permission ends, it loses its place. The watch
- * loop owns all state.
+ * A client that waits for its turn in a queue. It loses its place if it disconnects, if its lease or permission ends, or if the member
+ * stops. The watch loop owns all state.
  */
 final class Waiting<R> {
     private static final Logger LOGGER = LoggerFactory.getLogger(Waiting.class);
@@ -38,6 +38,7 @@ final class Waiting<R> {
     private @Nullable Place place;
     private @Nullable Predecessors predecessors;
     private boolean canceled;
+    private boolean isDraining;
 
     /**
      * Must be called while the call starts.
@@ -56,6 +57,10 @@ final class Waiting<R> {
         this.expired = expired;
         this.out = out;
         out.setOnCancelHandler(() -> loop.execute(this::cancel));
+        kv.context().whenDraining(() -> loop.execute(() -> {
+            isDraining = true;
+            maybeGiveUp();
+        }));
     }
 
     /** Waits for the turn of the place that is being created; any thread. */
@@ -73,7 +78,19 @@ final class Waiting<R> {
             predecessors = new Predecessors(queues, prefix, taken.revision(),
                     () -> confirm(taken));
             predecessors.watchPrevious();
+            maybeGiveUp();
         }));
+    }
+
+    /*
+     * A stopping member still completes a call whose turn has come: its client may already hold the
+     * lock. Any other call fails only after its key is gone, because the stop waits just for calls.
+     */
+    private void maybeGiveUp() {
+        if (isDraining && place != null && predecessors != null && predecessors.isWaiting()) {
+            predecessors.cancel();
+            leave(place, () -> loop.execute(() -> fail(EtcdError.STOPPED.exception())));
+        }
     }
 
     /* While the client waited, its lease or its permission may have ended. */
@@ -107,18 +124,24 @@ final class Waiting<R> {
         }
     }
 
+    private void leave(Place taken) {
+        leave(taken, () -> {});
+    }
+
     /*
      * Deletes the client's key in the member's own name. The client may have lost the permission to
      * delete its key, but other clients wait behind it. Nor does the member need a turn, which a
      * call that is over would never get.
      */
-    private void leave(Place taken) {
+    private void leave(Place taken, Runnable then) {
         place = null;
         queues.member().propose(Caller.MEMBER, InternalRaftRequest.newBuilder()
                 .setTxn(Queues.deletionOf(taken)).build(),
                 new LocalMember.Answer() {
                     @Override
-                    public void done(MessageLite response, long revision) {}
+                    public void done(MessageLite response, long revision) {
+                        then.run();
+                    }
 
                     @Override
                     public void failed(EtcdError error) {
@@ -127,6 +150,7 @@ final class Waiting<R> {
                                         + " the key remains until its lease expires"
                                         + " error=\"{}\"",
                                 error);
+                        then.run();
                     }
                 });
     }

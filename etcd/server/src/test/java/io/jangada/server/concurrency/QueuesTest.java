@@ -4,6 +4,7 @@ package io.jangada.server.concurrency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.jangada.api.election.CampaignRequest;
 import io.jangada.api.election.CampaignResponse;
 import io.jangada.api.election.LeaderRequest;
@@ -35,6 +36,7 @@ import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
 import io.jangada.server.grpc.LongRanges;
 import io.jangada.server.grpc.Quota;
+import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.lease.LeaseKeeper;
@@ -124,6 +126,23 @@ class QueuesTest {
                 .setLease(lease).setValue(ByteString.copyFromUtf8(value)).build(), client);
         run();
         return client;
+    }
+
+    @Test
+    void stoppingMemberLetsTheHolderRepeatItsCall() {
+        long lease = lease();
+        ByteString held = lock(lease).told().getFirst().getKey();
+        StreamClient<LockResponse> next = lock(lease());
+        Context.CancellableContext drain = Context.ROOT.withCancellation();
+        drain.close();
+
+        var again = new StreamClient<LockResponse>(RequestContext.NONE.withDrain(drain));
+        new LockService(queues).lock(LockRequest.newBuilder().setName(NAME).setLease(lease).build(),
+                again);
+        run();
+
+        assertThat(again.told()).extracting(LockResponse::getKey).containsExactly(held);
+        assertThat(next.told()).isEmpty();
     }
 
     @Test

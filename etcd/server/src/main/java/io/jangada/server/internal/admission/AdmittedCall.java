@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.admission;
 
+import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
@@ -29,9 +30,10 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     private final Timing timing;
     private final boolean requiresLeader;
     private final EventQueue events = new EventQueue(this::failed);
-    /* These two are written while the call starts, before another thread can end it. */
+    /* These three are written while the call starts, before another thread can end it. */
     private ServerCall.@Nullable Listener<A> service;
     private @Nullable OpenStreams streams;
+    private Context.@Nullable CancellableContext drain;
     /** Written with the lock; read by any thread. */
     private volatile boolean isClosed;
 
@@ -54,11 +56,27 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
         return new Incoming(started);
     }
 
+    /** A context that {@link #drain} cancels. */
+    Context newDrain() {
+        drain = Context.ROOT.withCancellation();
+        return drain;
+    }
+
     /** Stays in {@code open} until the transport's last event. */
     void join(OpenStreams open) {
         streams = open;
         open.add(this);
         endIfRestricted(); // A restriction may have come while the call began.
+        if (open.isDraining()) {
+            drain();
+        }
+    }
+
+    /** Tells the service that the member stops. The service ends the call, because it must clean up first. */
+    void drain() {
+        if (drain != null) {
+            drain.close();
+        }
     }
 
     void endIfRestricted() {

@@ -67,9 +67,12 @@ public record FrontDoor(MemberState member, Permit.Source permits, Timing.Source
             return new ServerCall.Listener<>() {};
         }
         var admitted = new AdmittedCall<>(call, headers, admission, permit, timing);
-        var events = admitted
-                .deliverTo(service.start(arrived.admitted(permit, timing), admitted, headers));
-        if (admitted.isStream() || method.checked() == ApiMethod.Checked.WAITING) {
+        boolean waits = method.checked() == ApiMethod.Checked.WAITING;
+        RequestContext context = arrived.admitted(permit, timing);
+        var events = admitted.deliverTo(service
+                .start(waits ? context.withDrain(admitted.newDrain()) : context, admitted,
+                        headers));
+        if (admitted.isStream() || waits) {
             admitted.join(streams);
         }
         return events;

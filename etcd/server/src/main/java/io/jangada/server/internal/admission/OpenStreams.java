@@ -13,6 +13,8 @@ public final class OpenStreams {
     private static final int TIMEOUTS_WITHOUT_LEADER_MAX = 3;
 
     private final Set<AdmittedCall<?, ?>> open = new LinkedHashSet<>();
+    /** Written by the thread that stops the member; read by the threads of the calls. */
+    private volatile boolean isDraining;
 
     synchronized void add(AdmittedCall<?, ?> call) {
         open.add(call);
@@ -29,6 +31,16 @@ public final class OpenStreams {
     /** The number of calls in the set. */
     public synchronized int size() {
         return open.size();
+    }
+
+    /** Tells the calls that wait in a queue, and all later ones, that the member begins a clean stop. */
+    public void drain() {
+        isDraining = true;
+        all().forEach(AdmittedCall::drain);
+    }
+
+    boolean isDraining() {
+        return isDraining;
     }
 
     void endRestricted() {

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param transport null if the call does not come through a member's client port
  * @param permit knows the caller
  * @param timing has the trace
+ * @param drain is cancelled when the member begins a clean stop; only for calls that wait in a queue
  */
 public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTransport transport,
-        Permit permit, Timing timing) {
+        Permit permit, Timing timing, Context drain) {
 
     /** For work without a client. */
     public static final RequestContext NONE = new RequestContext(Context.ROOT, Ticket.UNSCHEDULED,
@@ -43,7 +44,7 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
 
     /** The context of a call that has not passed the front door yet. */
     public RequestContext(Context lifetime, Ticket ticket, @Nullable CallTransport transport) {
-        this(lifetime, ticket, transport, Permit.NONE, Timing.NONE);
+        this(lifetime, ticket, transport, Permit.NONE, Timing.NONE, Context.ROOT);
     }
 
     /** The context of the call that {@code out} answers. Take it before you pass the work on, since it may be {@link #ambient}. */
@@ -60,7 +61,7 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
         RequestContext found = KEY.get(current);
         RequestTrace trace = RequestTrace.current();
         return new RequestContext(current, found.ticket, found.transport, found.permit,
-                trace == RequestTrace.NONE ? found.timing : () -> trace);
+                trace == RequestTrace.NONE ? found.timing : () -> trace, found.drain);
     }
 
     /** Lets {@code task} run in this thread's {@link #ambient} context later, if the call that {@code out} answers has no other. */
@@ -86,7 +87,12 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
     public RequestContext admitted(Permit given, Timing begun) {
         return new RequestContext(lifetime, ticket, transport,
                 given.equals(Permit.NONE) ? permit : given,
-                begun.equals(Timing.NONE) ? timing : begun);
+                begun.equals(Timing.NONE) ? timing : begun, drain);
+    }
+
+    /** This context with another {@link #drain}. */
+    public RequestContext withDrain(Context value) {
+        return new RequestContext(lifetime, ticket, transport, permit, timing, value);
     }
 
     /** For work that a call waits for before it has a caller. */
@@ -112,5 +118,10 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
     /** Runs {@code action} when the call is over, on the thread that ends it. */
     public void whenOver(Runnable action) {
         lifetime.addListener(over -> action.run(), Runnable::run);
+    }
+
+    /** Runs {@code action} when the member begins a clean stop, or at once if it has begun one. */
+    public void whenDraining(Runnable action) {
+        drain.addListener(begun -> action.run(), Runnable::run);
     }
 }
