@@ -30,6 +30,7 @@ run() {
 
 find_java
 read_user_options
+read_budget
 # The JVM reads arguments, variables and names of files by the locale. A service has none, and its paths may have any letters.
 locale=${LC_ALL:-}
 export LC_ALL=C.UTF-8
@@ -40,6 +41,8 @@ options=(
   -Dio.netty.jfr.enabled=false # Netty's first event would make the JVM initialize Flight Recorder.
   "-Djangada.home=$home" "-Djangada.locale=$locale" "-Djava.library.path=$home/lib/native"
 )
+# A member has one certificate, and so no use for the name that a client asks for (SNI). The JDK would refuse names such as stack_etcd.
+options+=(-Djdk.tls.server.disableExtensions=server_name)
 # For programs that run for long. Inlining only small methods shortens the warm-up: with the JVM's default limits, a new cluster does half
 # as many puts. At a depth of only 3, even constructors stay calls, and a warm put costs a tenth more.
 # Do not add AOTCompileEagerly: compiling all recorded methods at the start takes the processors from the first requests.

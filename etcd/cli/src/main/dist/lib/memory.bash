@@ -4,8 +4,31 @@ MIB=1024
 GIB=$((1024 * MIB))
 # Without a limit of its own, a member shares the machine, and plans with no more than this.
 SHARE_MAX=$((2 * GIB))
+# A smaller budget would not hold the smallest heap and the JVM. The user has probably left out the unit.
+BUDGET_MIN=$((64 * MIB))
 # Up to this heap, the serial collector saves memory and processor time. Its pauses grow with the heap; those of G1 do not.
 SERIAL_HEAP_MAX=$GIB
+
+# Sets budget to the memory that the user has given the program; empty if the user has set none.
+read_budget() {
+  local value kib
+  budget=""
+  if [ -n "${JANGADA_MEMORY:-}" ]; then
+    if ! parse_size "${JANGADA_MEMORY%[iI]}" || [ "$kib" -lt "$BUDGET_MIN" ]; then
+      printf 'jangada: JANGADA_MEMORY is %q, must be a size such as 512m or 8g, and at least %dm\n' "$JANGADA_MEMORY" $((BUDGET_MIN / MIB)) >&2
+      exit 1
+    fi
+    budget=$kib
+  elif user_size MaxRAM; then
+    budget=$kib
+  fi
+  # JDK 26 warns about this option, and JDK 28 refuses it.
+  # shellcheck disable=SC2154 # find_java sets java_version.
+  if [ "$java_version" -ge 26 ] && user_has MaxRAM; then
+    drop_user_option -XX:MaxRAM
+    if [ "${budget:-0}" -ge "$BUDGET_MIN" ]; then export JANGADA_MEMORY=${budget}k; fi # For the programs that this one starts.
+  fi
+}
 
 # Adds the options for a program that runs for long. A member sizes its other parts by the properties, and logs them.
 size_for_server() {
@@ -73,6 +96,8 @@ size_heap() {
   else
     derive_heap
   fi
+  # The JVM would take a share of the machine's memory, because it does not know this budget.
+  if [[ -n ${JANGADA_MEMORY:-} && " ${options[*]}" != *" -Xmx"* ]]; then options+=("-Xmx${heap}k"); fi
   if [ $((2 * heap)) -gt "$memory" ]; then memory=$((2 * heap < available ? 2 * heap : available)); fi
 }
 
@@ -132,8 +157,13 @@ size_initial_heap() {
 
 # Succeeds if the user has set a size of the kind $1, and sets kib. The JVM reports a malformed size.
 user_size() {
+  user_has "$1" && parse_size "$value"
+}
+
+# Succeeds if $1 is a size as the JVM writes it, and sets kib.
+parse_size() {
   local size='^([0-9]{1,18}|0[xX][0-9a-fA-F]{1,15})([kKmMgGtT]?)$' number
-  user_has "$1" && [[ $value =~ $size ]] || return 1
+  [[ $1 =~ $size ]] || return 1
   number=${BASH_REMATCH[1]}
   [[ $number == 0[xX]* ]] || number=10#$number
   case "${BASH_REMATCH[2]}" in
@@ -150,8 +180,8 @@ user_size() {
 find_memory() {
   local controllers group
   is_own=false
-  if user_size MaxRAM; then
-    available=$kib is_own=true
+  if [ -n "$budget" ]; then
+    available=$budget is_own=true
     return
   fi
   find_machine_memory
@@ -192,7 +222,8 @@ read_limits() {
         kib=$((${BASH_REMATCH[1]}${BASH_REMATCH[2]} / 1024))
         [ "$kib" -lt "$available" ] || continue
         available=$kib
-        if $is_first && [ "$file" != memory.stat ]; then is_own=true; fi
+        # Kubernetes gives a container without a limit a memory.high near the node's whole memory. systemd's groups are never the root.
+        if $is_first && [[ $file != memory.stat && $group/$file != /memory.high ]]; then is_own=true; fi
       done
       is_first=false
     fi

@@ -23,6 +23,14 @@ user_has() {
   [[ $user_options == *$'\n'"$1="* && $user_options =~ $last ]] && value=${BASH_REMATCH[1]}
 }
 
+# Removes the option $1, with its value, from the variables that the JVM reads. Files with options stay as they are.
+drop_user_option() {
+  local name LC_ALL=C word="^(.*[[:space:]])?[\"']?$1=[^[:space:]]*(.*)$"
+  for name in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS JANGADA_JAVA_OPTS _JAVA_OPTIONS; do
+    while [[ ${!name:-} =~ $word ]]; do printf -v "$name" %s "${BASH_REMATCH[1]}${BASH_REMATCH[2]}"; done
+  done
+}
+
 # Removes from options those that would override the user's.
 yield_to_user() {
   local option kind value kept=()

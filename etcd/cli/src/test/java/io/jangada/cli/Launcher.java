@@ -28,7 +28,7 @@ final class Launcher {
     private final Path home;
     private final Map<String, String> environment = new HashMap<>(Map.of("JANGADA_JAVA_OPTS", "",
             "JANGADA_SERVER_JAVA_OPTS", "", "JAVA_TOOL_OPTIONS", "", "JDK_JAVA_OPTIONS", "",
-            "_JAVA_OPTIONS", ""));
+            "_JAVA_OPTIONS", "", "JANGADA_MEMORY", ""));
 
     /** Installs it in the empty {@code folder}. The machine has 24 GiB, and the JDK version 25. */
     Launcher(Path folder) throws IOException {

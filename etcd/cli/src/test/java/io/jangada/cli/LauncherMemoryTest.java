@@ -12,6 +12,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts size the JVM by the memory that the process may use. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
@@ -139,6 +140,64 @@ class LauncherMemoryTest {
                 .contains(heap(512));
         assertThat(launcher.with("JANGADA_JAVA_OPTS", "-XX:-UseContainerSupport").options("etcd"))
                 .contains(heap(1024));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"8g", "8G", "8Gi", "8192m", "8589934592"})
+    void variableSetsTheBudget(String size) {
+        launcher.containerMib(192);
+
+        assertThat(launcher.with("JANGADA_MEMORY", size).with("JANGADA_JAVA_OPTS", "-XX:MaxRAM=1g")
+                .options("etcd")).containsOnlyOnce(heap(4096), memory(8192));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"8", "63m", "1.5g", "8GB", "-1g", "i"})
+    void malformedOrTinyBudgetIsRefused(String size) {
+        Program.Result result = launcher.with("JANGADA_MEMORY", size).run("etcd");
+
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.output()).isEqualTo("jangada: JANGADA_MEMORY is " + size
+                + ", must be a size such as 512m or 8g, and at least 64m\n");
+    }
+
+    @Test
+    void usersPercentageIsOfTheBudget() {
+        launcher.with("JANGADA_MEMORY", "8g").with("JANGADA_JAVA_OPTS", "-XX:MaxRAMPercentage=25");
+
+        assertThat(launcher.flags("etcd")).containsEntry("MaxHeapSize", String.valueOf(2L << 30));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JANGADA_JAVA_OPTS", "JANGADA_SERVER_JAVA_OPTS", "JAVA_TOOL_OPTIONS",
+        "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void newJdkDoesNotSeeMaxRam(String variable) {
+        launcher.jdk("28");
+        launcher.with(variable, "-XX:MaxRAM=1g -Da=b -XX:MaxRAM=8g -XX:MaxRAMPercentage=25")
+                .with("THEN", "echo $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS");
+
+        assertThat(launcher.run("etcd").output()).doesNotContain("MaxRAM=")
+                .contains("-Da=b", heap(2048), memory(8192));
+    }
+
+    /* Kubernetes sets memory.high with the feature MemoryQoS. */
+    @ParameterizedTest
+    @CsvSource({"max, 20480, 2048", "max, 768, 768", "8589934592, 7168, 7168"})
+    void throttleOfAContainerLowersTheBudgetButNeverRaisesIt(String limit, long highMib,
+            long budgetMib) {
+        launcher.write("proc/self/cgroup", "0::/\n");
+        launcher.write("sys/fs/cgroup/memory.max", limit + "\n");
+        launcher.write("sys/fs/cgroup/memory.high", bytes(highMib));
+
+        assertThat(launcher.options("etcd")).contains(memory(budgetMib));
+    }
+
+    @Test
+    void throttleOfAServiceIsItsBudget() {
+        launcher.write("proc/self/cgroup", "0::/system.slice/jangada.service\n");
+        launcher.write("sys/fs/cgroup/system.slice/jangada.service/memory.high", bytes(8192));
+
+        assertThat(launcher.options("etcd")).contains(memory(8192));
     }
 
     /* systemd hides the file from a service with ProcSubset=pid. */
