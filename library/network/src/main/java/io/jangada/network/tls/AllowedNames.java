@@ -1,12 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import static io.jangada.network.tls.AuthorityLimits.name;
+import static io.jangada.network.tls.PathRules.name;
 
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
@@ -14,56 +17,114 @@ import org.bouncycastle.asn1.x509.GeneralSubtree;
 import org.bouncycastle.asn1.x509.NameConstraintValidatorException;
 import org.bouncycastle.asn1.x509.NameConstraints;
 import org.bouncycastle.asn1.x509.PKIXNameConstraintValidator;
+import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the name constraints of a trusted authority (RFC 5280, 4.2.1.10). Only this class needs
- * BouncyCastle, which is optional. Pure functions.
+ * Checks the name constraints of an authority (RFC 5280, 4.2.1.10). {@link NameMatch} has Go's rules for the kinds of names that Go knows;
+ * Bouncy Castle checks the other kinds. Only this class needs that library, which is optional. Immutable.
  */
 final class AllowedNames {
-    private AllowedNames() {}
+    private final List<GeneralSubtree> permitted;
+    private final List<GeneralSubtree> excluded;
 
-    /** Throws if a certificate of {@code path} has a name that {@code authority} does not allow. */
-    static void check(X509Certificate authority, List<? extends Certificate> path)
+    private AllowedNames(NameConstraints limits) {
+        permitted = list(limits.getPermittedSubtrees());
+        excluded = list(limits.getExcludedSubtrees());
+    }
+
+    private static List<GeneralSubtree> list(GeneralSubtree @Nullable [] subtrees) {
+        return subtrees == null ? List.of() : List.of(subtrees);
+    }
+
+    /** Throws if a certificate {@code below} has a name that {@code authority} does not allow. A common name is no host name. */
+    static void check(X509Certificate authority, List<X509Certificate> below, boolean isTrusted)
             throws CertificateException {
-        Extension limits = new JcaX509CertificateHolder(authority)
-                .getExtension(Extension.nameConstraints);
-        PKIXNameConstraintValidator allowed = allowed(
-                NameConstraints.getInstance(limits.getParsedValue()));
-        for (Certificate one : path) {
-            checkNames((X509Certificate) one, allowed, authority);
-        }
-    }
-
-    private static PKIXNameConstraintValidator allowed(NameConstraints limits) {
-        PKIXNameConstraintValidator allowed = new PKIXNameConstraintValidator();
-        if (limits.getPermittedSubtrees() != null) {
-            allowed.intersectPermittedSubtree(limits.getPermittedSubtrees());
-        }
-        if (limits.getExcludedSubtrees() != null) {
-            for (GeneralSubtree excluded : limits.getExcludedSubtrees()) {
-                allowed.addExcludedSubtree(excluded);
-            }
-        }
-        return allowed;
-    }
-
-    private static void checkNames(X509Certificate certificate, PKIXNameConstraintValidator allowed,
-            X509Certificate authority) throws CertificateException {
-        Extension names = new JcaX509CertificateHolder(certificate)
-                .getExtension(Extension.subjectAlternativeName);
-        if (names == null) {
-            return;
-        }
-        for (GeneralName name : GeneralNames.getInstance(names.getParsedValue()).getNames()) {
-            try {
-                allowed.checkPermitted(name);
-                allowed.checkExcluded(name);
-            } catch (NameConstraintValidatorException ignored) {
-                throw new CertificateException(
-                        name(certificate) + " has a name that violates the name constraints in "
+        try {
+            Extension limits = new JcaX509CertificateHolder(authority)
+                    .getExtension(Extension.nameConstraints);
+            AllowedNames allowed = new AllowedNames(
+                    NameConstraints.getInstance(limits.getParsedValue()));
+            // Go ignores limits on subjects unless they are critical, and the JDK ignores all limits of a trusted authority.
+            boolean limitsSubjects = limits.isCritical() || !isTrusted;
+            for (X509Certificate one : below) {
+                for (GeneralName name : names(new JcaX509CertificateHolder(one), limitsSubjects)) {
+                    if (!allowed.allows(name)) {
+                        throw new CertificateException(name(one)
+                                + " has a name that violates the name constraints in "
                                 + name(authority) + ": " + name.getName());
+                    }
+                }
             }
+        } catch (IllegalArgumentException | IllegalStateException malformed) {
+            throw new CertificateException("cannot check the name constraints in " + name(authority)
+                    + ": " + malformed.getMessage(), malformed);
         }
+    }
+
+    private static List<GeneralName> names(X509CertificateHolder certificate, boolean withSubject) {
+        List<GeneralName> names = new ArrayList<>();
+        Extension alternatives = certificate.getExtension(Extension.subjectAlternativeName);
+        if (alternatives != null) {
+            names.addAll(
+                    List.of(GeneralNames.getInstance(alternatives.getParsedValue()).getNames()));
+        }
+        if (withSubject && certificate.getSubject().size() > 0) {
+            names.add(new GeneralName(certificate.getSubject()));
+        }
+        return names;
+    }
+
+    private boolean allows(GeneralName name) {
+        String text = name.getName().toString();
+        return switch (name.getTagNo()) {
+            case GeneralName.dNSName -> NameMatch.isDomain(text)
+                    && allows(name, base -> NameMatch.isInDomain(text, text(base)))
+                    && bases(excluded, name).noneMatch(base -> NameMatch.covers(text, text(base)));
+            case GeneralName.rfc822Name -> NameMatch.isMailbox(text)
+                    && allows(name, base -> NameMatch.isMailboxIn(text, text(base)));
+            case GeneralName.uniformResourceIdentifier -> NameMatch.domainOfUri(text)
+                    .filter(host -> allows(name, base -> NameMatch.isInDomain(host, text(base))))
+                    .isPresent();
+            case GeneralName.iPAddress ->
+                allows(name, base -> NameMatch.isInNetwork(octets(name), octets(base)));
+            default -> allowsOtherKind(name);
+        };
+    }
+
+    private boolean allows(GeneralName name, Predicate<GeneralName> isWithin) {
+        return (bases(permitted, name).findAny().isEmpty()
+                || bases(permitted, name).anyMatch(isWithin))
+                && bases(excluded, name).noneMatch(isWithin);
+    }
+
+    private boolean allowsOtherKind(GeneralName name) {
+        PKIXNameConstraintValidator validator = new PKIXNameConstraintValidator();
+        validator.intersectPermittedSubtree(ofKind(permitted, name).toArray(GeneralSubtree[]::new));
+        ofKind(excluded, name).forEach(validator::addExcludedSubtree);
+        try {
+            validator.checkPermitted(name);
+            validator.checkExcluded(name);
+            return true;
+        } catch (NameConstraintValidatorException violated) {
+            return false;
+        }
+    }
+
+    private static Stream<GeneralSubtree> ofKind(List<GeneralSubtree> subtrees, GeneralName name) {
+        return subtrees.stream().filter(one -> one.getBase().getTagNo() == name.getTagNo());
+    }
+
+    private static Stream<GeneralName> bases(List<GeneralSubtree> subtrees, GeneralName name) {
+        return ofKind(subtrees, name).map(GeneralSubtree::getBase);
+    }
+
+    private static String text(GeneralName name) {
+        return name.getName().toString();
+    }
+
+    private static byte[] octets(GeneralName address) {
+        return ASN1OctetString.getInstance(address.getName()).getOctets();
     }
 }

@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * The TLS handler of an accepted connection. Another thread computes the handshake, which takes milliseconds. So a storm of new connections
@@ -23,7 +24,7 @@ final class BackgroundHandshake extends SslHandler {
 
     /** A handler for {@code channel}, whose handshake runs on {@code threads}. */
     static SslHandler of(SSLEngine engine, Channel channel, AtMost threads) {
-        Steps steps = new Steps(channel, threads);
+        Steps steps = new Steps(channel, engine, threads);
         SslHandler handler = new BackgroundHandshake(engine, steps);
         handler.handshakeFuture().addListener(done -> steps.end());
         return handler;
@@ -39,19 +40,25 @@ final class BackgroundHandshake extends SslHandler {
 
     private static final class Steps implements Executor {
         private final Channel channel;
+        private final SSLEngine engine;
         private final AtMost threads;
         private int openCount;
         private boolean hasBegun;
         private boolean hasPaused;
         private boolean isOver;
 
-        Steps(Channel channel, AtMost threads) {
+        Steps(Channel channel, SSLEngine engine, AtMost threads) {
             this.channel = channel;
+            this.engine = engine;
             this.threads = threads;
         }
 
         @Override
         public void execute(Runnable step) {
+            if (isOver && engine.getSession().getProtocol().equals("TLSv1.2")) {
+                refuseRenegotiation();
+                return;
+            }
             openCount++;
             if (!isOver && channel.config().isAutoRead()) {
                 hasPaused = true;
@@ -65,6 +72,17 @@ final class BackgroundHandshake extends SslHandler {
             } catch (RejectedExecutionException stopping) {
                 run(step);
             }
+        }
+
+        /*
+         * In TLS 1.2, only a second handshake has further steps. Go has none. With it, a client could make a member sign without limit on
+         * one connection. The JDK's own switch would affect the whole JVM.
+         */
+        private void refuseRenegotiation() {
+            channel.pipeline().fireExceptionCaught(
+                    new SSLHandshakeException(
+                            "the client has begun a renegotiation, which is not allowed"));
+            var ignored = channel.close();
         }
 
         private void run(Runnable step) {

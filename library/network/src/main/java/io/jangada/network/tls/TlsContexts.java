@@ -36,20 +36,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsContexts {
     private static final System.Logger LOG = System.getLogger(TlsContexts.class.getName());
-    private static final String REJECT_RENEGOTIATION = "jdk.tls.rejectClientInitiatedRenegotiation";
     private static final long LOOK_MILLIS = 1_000;
     /**
      * The number of handshakes that may wait for the DNS at the same time, each on its own thread.
      */
     private static final int NAMED_HANDSHAKES_MAX = 16;
-
-    static {
-        // Go has no renegotiation. With it, a client could make a member sign without limit on one
-        // connection. The JDK reads this property once, before the first handshake.
-        if (System.getProperty(REJECT_RENEGOTIATION) == null) {
-            System.setProperty(REJECT_RENEGOTIATION, "true");
-        }
-    }
 
     /**
      * The TLS contexts for both directions. Immutable.
@@ -162,7 +153,8 @@ public final class TlsContexts {
 
     /**
      * Creates the TLS handler for an accepted connection, on the connection's loop. A thread that
-     * may block computes the handshake, and checks the source address if it must.
+     * may block computes the handshake, and checks the source address if it must. The handler
+     * refuses renegotiation.
      */
     public SslHandler accept(Contexts now, Channel channel) {
         boolean isNamed = tls != null

@@ -58,18 +58,43 @@ public final class TlsFailure {
         if (find(cause, ClosedChannelException.class) != null) {
             return CLOSED;
         }
+        if (isAboutServerName(cause)) {
+            return "the client asks for a server name (SNI) that the JDK refuses, such as one with an underscore."
+                    + " Use another name, or start the JVM with -Djdk.tls.server.disableExtensions=server_name";
+        }
         if (find(cause, CertificateExpiredException.class) != null
                 || find(cause, CertificateNotYetValidException.class) != null) {
             return "the other end's certificate is out of date: " + last(cause).getMessage();
         }
         if (find(cause, CertificateException.class) != null) {
-            return "the other end's certificate is not accepted: " + last(cause).getMessage();
+            return "the other end's certificate is not accepted: " + explained(last(cause));
         }
         String told = String.valueOf(last(cause).getMessage());
         if (told.contains("user_canceled") || told.contains("close_notify during handshake")) {
             return CLOSED;
         }
         return refusal(told).orElse("TLS failed: " + told);
+    }
+
+    private static boolean isAboutServerName(Throwable cause) {
+        SSLException failure = find(cause, SSLException.class);
+        return failure != null
+                && String.valueOf(failure.getMessage()).contains("Illegal server name");
+    }
+
+    /** Whether the JDK has refused to read a certificate only because it has no subject, or its issuer has none. */
+    static boolean isAboutEmptyName(Throwable cause) {
+        String told = String.valueOf(last(cause).getMessage());
+        return told.contains("Empty issuer DN") || told.contains("subject field is empty");
+    }
+
+    /** The message of {@code cause}, with the remedy if the JDK refuses a certificate that Go would read. */
+    static String explained(Throwable cause) {
+        return isAboutEmptyName(cause)
+                ? "the certificate or its issuer has no subject, so the JDK cannot read it, although etcd can."
+                        + " Reissue it with a subject, such as a common name ("
+                        + last(cause).getMessage() + ")"
+                : String.valueOf(cause.getMessage());
     }
 
     private static Optional<String> refusal(String told) {

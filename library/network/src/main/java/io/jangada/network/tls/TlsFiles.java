@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.CRLException;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
@@ -31,19 +30,32 @@ final class TlsFiles {
      * ignored.
      */
     static List<X509Certificate> certificates(Path file) throws TlsFileException {
+        Parsed parsed = parse(file);
+        if (!parsed.unnamed().isEmpty()) {
+            throw parsed.unnamed().getFirst();
+        }
+        return parsed.certificates();
+    }
+
+    /** @param unnamed one error for each certificate that the JDK cannot read, because it or its issuer has no subject */
+    private record Parsed(List<X509Certificate> certificates, List<TlsFileException> unnamed) {}
+
+    private static Parsed parse(Path file) throws TlsFileException {
         PemFile content = read(file);
-        List<X509Certificate> certificates;
+        Parsed parsed;
         try {
-            certificates = certificates(content);
+            parsed = content.isPem() ? parsePem(file, content) : parseDer(content);
         } catch (IOException | CertificateException | RuntimeException e) {
-            throw new TlsFileException(file, "not a certificate: " + e.getMessage(), e);
+            throw new TlsFileException(file, "not a certificate: " + TlsFailure.explained(e), e);
         }
-        if (certificates.isEmpty()) {
-            throw new TlsFileException(file, "the file contains no certificate");
+        if (parsed.certificates().isEmpty()) {
+            throw parsed.unnamed().isEmpty()
+                    ? new TlsFileException(file, "the file contains no certificate")
+                    : parsed.unnamed().getFirst();
         }
-        logUnread(file, content.apparentCount("CERTIFICATE|PKCS7"), certificates.size(),
-                PemBlock.CERTIFICATE);
-        return certificates;
+        logUnread(file, content.apparentCount("CERTIFICATE|PKCS7"),
+                parsed.certificates().size() + parsed.unnamed().size(), PemBlock.CERTIFICATE);
+        return parsed;
     }
 
     /* etcd skips such blocks too, so the file stays usable. */
@@ -56,9 +68,15 @@ final class TlsFiles {
         }
     }
 
-    /** Like {@link #certificates(Path)}, but refuses an authority with limits that this process cannot check. */
+    /**
+     * Like {@link #certificates}, but refuses an authority with limits that this process cannot check. It skips an authority without a
+     * subject, so that the others in a bundle stay usable.
+     */
     static List<X509Certificate> authorities(Path file) throws TlsFileException {
-        List<X509Certificate> authorities = certificates(file);
+        Parsed parsed = parse(file);
+        parsed.unnamed().forEach(skipped -> LOG.log(System.Logger.Level.ERROR,
+                () -> "a part of a file for TLS is ignored: " + skipped.getMessage()));
+        List<X509Certificate> authorities = parsed.certificates();
         try {
             for (X509Certificate one : authorities) {
                 AuthorityLimits.requireCheckable(one);
@@ -91,23 +109,31 @@ final class TlsFiles {
         return certificates;
     }
 
-    private static List<X509Certificate> certificates(PemFile content)
+    /* The file has DER certificates or none. */
+    private static Parsed parseDer(PemFile content) throws CertificateException {
+        return new Parsed(
+                CertificateFactory.getInstance(X509).generateCertificates(content.stream())
+                        .stream().map(X509Certificate.class::cast).toList(),
+                List.of());
+    }
+
+    private static Parsed parsePem(Path file, PemFile content)
             throws IOException, CertificateException {
         List<X509Certificate> certificates = new ArrayList<>();
-        if (!content.isPem()) {
-            for (Certificate one : CertificateFactory.getInstance(X509)
-                    .generateCertificates(content.stream())) {
-                // The file has DER certificates or none.
-                certificates.add((X509Certificate) one);
-            }
-            return List.copyOf(certificates);
-        }
+        List<TlsFileException> unnamed = new ArrayList<>();
         for (PemBlock block : content.blocks()) {
-            if (block.type().equals(PemBlock.CERTIFICATE)) {
-                certificates.add(certificate(block.content()));
+            try {
+                if (block.type().equals(PemBlock.CERTIFICATE)) {
+                    certificates.add(certificate(block.content()));
+                }
+            } catch (CertificateException e) {
+                if (!TlsFailure.isAboutEmptyName(e)) {
+                    throw e;
+                }
+                unnamed.add(new TlsFileException(file, TlsFailure.explained(e), e));
             }
         }
-        return List.copyOf(certificates);
+        return new Parsed(List.copyOf(certificates), unnamed);
     }
 
     static X509Certificate certificate(byte[] der) throws CertificateException {

@@ -88,7 +88,7 @@ class CertificateRulesTest {
                 "is not valid for servers", "is not valid for clients");
         row("unknown extension", Wish.of(key, HOST)
                 .with(Wish.extension(new ASN1ObjectIdentifier("1.2.3.4"), DERNull.INSTANCE)),
-                HOST, "is not signed by a trusted CA", "is not signed by a trusted CA");
+                HOST, "has an unknown critical extension", "has an unknown critical extension");
     }
 
     private void names() throws Exception {

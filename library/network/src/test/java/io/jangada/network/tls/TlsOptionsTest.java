@@ -6,12 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.network.tls.TlsOptions.SourceAddress;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +68,38 @@ class TlsOptionsTest {
         var ends = Handshakes.open(open(one.withOptions(old)), open(two), "127.0.0.1");
 
         assertThatThrownBy(ends::renegotiate).rootCause().hasMessageContaining("renegotiation");
+        assertThat(System.getProperty("jdk.tls.rejectClientInitiatedRenegotiation")).isNull();
+    }
+
+    @Test
+    void listWithoutASuiteOfTheOlderVersionLeavesOnlyTheNewest() throws Exception {
+        TlsContexts acceptor = open(one.withOptions(TlsOptions.DEFAULT
+                .withProtocol(TlsOptions.DEFAULT.versions(), List.of("TLS_AES_128_GCM_SHA256"))));
+        TlsContexts old = open(
+                two.withOptions(TlsOptions.DEFAULT.withProtocol(List.of("TLSv1.2"), List.of())));
+
+        assertThat(Handshakes.between(acceptor, open(two)).engine().getSession().getProtocol())
+                .isEqualTo("TLSv1.3");
+        assertThatThrownBy(() -> Handshakes.between(acceptor, old))
+                .hasRootCauseInstanceOf(SSLException.class);
+    }
+
+    @Test
+    void serverNameThatTheJdkRefusesIsNamedAsTheCause() throws Exception {
+        SSLEngine client = open(two).latest().dialer().newEngine(ByteBufAllocator.DEFAULT);
+        SSLParameters parameters = client.getSSLParameters();
+        parameters.setServerNames(
+                List.of(new SNIServerName(0, "stack_etcd".getBytes(StandardCharsets.US_ASCII)) {}));
+        client.setSSLParameters(parameters);
+        ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), hello);
+        SslHandler server = open(one).latest().acceptor().newHandler(ByteBufAllocator.DEFAULT);
+
+        assertThatThrownBy(
+                () -> new EmbeddedChannel(server)
+                        .writeInbound(Unpooled.wrappedBuffer(hello.flip())))
+                .satisfies(refused -> assertThat(TlsFailure.reason(refused))
+                        .contains("-Djdk.tls.server.disableExtensions=server_name"));
     }
 
     @Test
