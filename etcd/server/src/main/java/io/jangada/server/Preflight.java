@@ -11,6 +11,7 @@ import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import io.jangada.server.internal.lifecycle.ports.BindReason;
 import io.jangada.server.internal.lifecycle.ports.Descriptors;
 import io.jangada.server.internal.lifecycle.ports.Listening;
+import io.jangada.server.internal.lifecycle.ports.PeerSchemes;
 import io.jangada.server.internal.lifecycle.restore.EtcdImport;
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The checks of a start, without the start: they change no file. Each method blocks. Immutable.
@@ -74,11 +76,14 @@ public record Preflight(ServerConfig config, InstantSource clock) {
     /** As {@link #clientCertificate}, for the other members. */
     public Optional<Instant> peerCertificate() throws IOException, CertificateException {
         if (!(config.tls().peers() instanceof TlsSide.Files(PeerTls tls))
-                || !config.listenPeerUrls().getFirst().isTls()) {
+                || Stream.of(config.listenPeerUrls(), config.initialAdvertisePeerUrls())
+                        .flatMap(List::stream).noneMatch(ServerUrl::isTls)) {
             return Optional.empty();
         }
         OwnCertificates own = new OwnCertificates(tls, clock);
-        own.checkServes(hosts(config.initialAdvertisePeerUrls()));
+        if (PeerSchemes.listensWithTls(config)) { // Otherwise a proxy shows its own certificate.
+            own.checkServes(hosts(config.initialAdvertisePeerUrls()));
+        }
         own.checkAsPeer();
         return Optional.of(own.expiry());
     }

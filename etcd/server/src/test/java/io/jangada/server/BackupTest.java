@@ -570,9 +570,9 @@ class BackupTest {
                 .contains("https://b:2380 b");
         assertThatThrownBy(() -> ServerConfig.builder("a", data)
                 .initialAdvertisePeerUrls("https://a:2380")
-                .initialCluster("a=https://a:2380,b=http://b:2380").buildForRestore())
+                .initialCluster("a=http://a:2380,b=http://b:2380").buildForRestore())
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("all https or all http");
+                .hasMessageContaining("which has another scheme");
     }
 
     /** The data directory may be a mounted volume, which cannot be replaced. It contains the remains of a restore that was killed. */

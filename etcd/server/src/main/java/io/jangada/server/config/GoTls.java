@@ -29,6 +29,11 @@ final class GoTls {
             "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256",
             "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256");
 
+    /** Go's cipher suites of TLS 1.2 with a broken cipher. Lists from hardening guides for etcd still name some of them. */
+    private static final Set<String> BROKEN = Set.of("TLS_RSA_WITH_RC4_128_SHA",
+            "TLS_ECDHE_ECDSA_WITH_RC4_128_SHA", "TLS_ECDHE_RSA_WITH_RC4_128_SHA",
+            "TLS_RSA_WITH_3DES_EDE_CBC_SHA", "TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA");
+
     private GoTls() {}
 
     /**
@@ -66,19 +71,20 @@ final class GoTls {
     }
 
     /**
-     * The cipher suites of TLS 1.2 in {@code text}, by the JDK's names.
+     * The cipher suites in {@code text}, by the JDK's names. Those that the member cannot offer for TLS 1.2 stay in the list, because an
+     * empty list would stand for the defaults.
      *
      * @param text Go's names, separated by commas
      * @param versions from {@link #versions}
-     * @throws ConfigException if Go does not have a name, if a cipher is broken (RC4, 3DES), or if only TLS 1.3 is enabled
+     * @throws ConfigException if Go does not have a name, or if only TLS 1.3 is enabled
      */
     static List<String> cipherSuites(String text, List<String> versions) throws ConfigException {
         List<String> suites = new ArrayList<>();
         for (String name : text.split(",", -1)) {
             String suite = name.strip().endsWith(CHACHA) ? name.strip() + "_SHA256" : name.strip();
-            if (OF_1_2.contains(suite)) {
+            if (OF_1_2.contains(suite) || OF_1_3.contains(suite) || BROKEN.contains(suite)) {
                 suites.add(suite);
-            } else if (!suite.isEmpty() && !OF_1_3.contains(suite)) {
+            } else if (!suite.isEmpty()) {
                 Set<String> known = new TreeSet<>(OF_1_2);
                 known.addAll(OF_1_3);
                 throw new ConfigException(FLAG + ": \"" + suite + "\" is not one of "
@@ -90,5 +96,10 @@ final class GoTls {
                     FLAG + " cannot be configured when only TLS1.3 is enabled");
         }
         return List.copyOf(suites);
+    }
+
+    /** Whether {@code suite} belongs to TLS 1.3. */
+    static boolean isOf13(String suite) {
+        return OF_1_3.contains(suite);
     }
 }

@@ -9,7 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -202,7 +204,6 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
      * @throws ConfigException if they do not fit together
      */
     public void checkFirstStart() throws ConfigException {
-        checkPeerUrls(listenPeerUrls, initialAdvertisePeerUrls);
         checkInitialCluster();
     }
 
@@ -230,7 +231,11 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
         List<ServerUrl> all = initialCluster.values().stream().flatMap(List::stream).toList();
         require(all.stream().distinct().count() == all.size(),
                 "--initial-cluster has the same URL twice: each peer URL must be unique");
-        checkPeerUrls(initialAdvertisePeerUrls, all);
+        if (own != null && !schemes(own).equals(schemes(initialAdvertisePeerUrls))) {
+            throw new ConfigException("--initial-cluster has " + name + "=" + join(own)
+                    + ", but --initial-advertise-peer-urls is " + join(initialAdvertisePeerUrls)
+                    + ", which has another scheme: give each member its current peer URLs");
+        }
     }
 
     private void checkTls() throws ConfigException {
@@ -239,7 +244,9 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
                     "cannot listen on TLS for " + url
                             + ": --peer-cert-file and --peer-key-file are missing");
         }
-        checkPeerUrls(listenPeerUrls, List.of());
+        for (OfferedSuites suites : OfferedSuites.of(tls)) {
+            suites.check();
+        }
         boolean hasCertificate = !(tls.clients() instanceof TlsSide.Plain);
         for (ServerUrl url : http.listenMetricsUrls()) {
             require(!url.isTls() || hasCertificate, "client TLS key/cert (--cert-file, --key-file)"
@@ -253,22 +260,18 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
         }
     }
 
-    /* Between members, either all connections are encrypted or none. So the URLs must not differ in that. */
-    private static void checkPeerUrls(List<ServerUrl> own, List<ServerUrl> others)
-            throws ConfigException {
-        for (ServerUrl url : Stream.concat(own.stream(), others.stream()).toList()) {
-            require(url.isTls() == own.getFirst().isTls(),
-                    "peer URLs must be all https or all http,"
-                            + " but " + own.getFirst() + " and " + url + " differ");
-        }
+    private static Set<Boolean> schemes(List<ServerUrl> urls) {
+        return urls.stream().map(ServerUrl::isTls).collect(Collectors.toSet());
     }
 
     /** Lines for the log about TLS flags without an effect, as in etcd. */
     public List<String> tlsNotes() {
         List<String> notes = new ArrayList<>();
-        if (!(tls.peers() instanceof TlsSide.Plain) && !listenPeerUrls.getFirst().isTls()) {
+        if (!(tls.peers() instanceof TlsSide.Plain)
+                && Stream.of(listenPeerUrls, initialAdvertisePeerUrls).flatMap(List::stream)
+                        .noneMatch(ServerUrl::isTls)) {
             notes.add("scheme of peer URLs is http while peer key and cert files are present;"
-                    + " ignoring key and cert files");
+                    + " ignoring key and cert files, except for connections to https peers");
         }
         for (ServerUrl url : listenClientUrls) {
             if (!(tls.clients() instanceof TlsSide.Plain) && !url.isTls()) {
@@ -276,6 +279,7 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
                         + " present; ignoring key and cert files for it");
             }
         }
+        OfferedSuites.of(tls).forEach(suites -> notes.addAll(suites.notes()));
         return notes;
     }
 

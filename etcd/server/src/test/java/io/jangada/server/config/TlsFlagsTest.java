@@ -47,11 +47,11 @@ class TlsFlagsTest {
         PeerTls clients = clients(CLIENT_PAIR + " --trusted-ca-file=a --client-crl-file=r"
                 + " --client-cert-allowed-hostname=h1,h2 --client-cert-file=dc"
                 + " --client-key-file=dk --tls-min-version=TLS1.2 --tls-max-version=TLS1.2"
-                + " --cipher-suites=TLS_RSA_WITH_AES_128_GCM_SHA256");
+                + " --cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
 
         assertThat(clients).isEqualTo(new PeerTls(Path.of("c"), Path.of("k"),
                 new PeerTrust.Mutual(Path.of("a")), List.of(), List.of("h1", "h2"),
-                new TlsOptions(List.of("TLSv1.2"), List.of("TLS_RSA_WITH_AES_128_GCM_SHA256"),
+                new TlsOptions(List.of("TLSv1.2"), List.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"),
                         List.of("h2", "http/1.1"), List.of(Path.of("r")),
                         List.of(new KeyFiles(Path.of("dc"), Path.of("dk"))),
                         SourceAddress.ANY)));
@@ -103,7 +103,8 @@ class TlsFlagsTest {
         "--tls-min-version=TLS1.3 --tls-max-version=TLS1.2 | above --tls-max-version",
         "--cipher-suites=TLS_RSA_WITH_AES_128_CBC_SHA --tls-min-version=TLS1.3 | when only TLS1.3",
         "--cipher-suites=ECDHE-RSA-AES128-SHA | is not one of",
-        "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA | TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+        "--auto-tls --cipher-suites=TLS_RSA_WITH_RC4_128_SHA --tls-max-version=TLS1.2 | has no suite",
+        "--auto-tls --cipher-suites=TLS_AES_128_GCM_SHA256 --tls-max-version=TLS1.2 | has no suite",
         "--listen-peer-urls=https://h:1 | --peer-cert-file and --peer-key-file are missing",
         "--listen-metrics-urls=https://h:1 | must be provided for metrics secure url https://h:1"})
     void contradictoryFlagsAreRefused(String flags, String why) {
@@ -121,15 +122,42 @@ class TlsFlagsTest {
     }
 
     @Test
-    void allPeerUrlsMustHaveTheSameScheme() throws Exception {
+    void peerUrlsMayMixSchemes() throws Exception {
+        ServerConfig config = config("--peer-auto-tls --listen-peer-urls=http://h:1,https://h:2"
+                + " --initial-advertise-peer-urls=https://h:3"
+                + " --initial-cluster=default=https://h:3,other=http://i:1");
+
+        config.checkFirstStart();
+        assertThat(config.tlsNotes()).isEmpty();
+    }
+
+    @Test
+    void initialClusterWithTheMembersFormerSchemeIsRefused() throws Exception {
         ServerConfig config = config("--peer-auto-tls --listen-peer-urls=https://h:1"
-                + " --initial-advertise-peer-urls=http://h:1 --initial-cluster=default=http://h:1");
+                + " --initial-advertise-peer-urls=https://h:1 --initial-cluster=default=http://h:1");
+
         assertThatThrownBy(config::checkFirstStart).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("all https or all http");
-        assertThatThrownBy(() -> config("--peer-auto-tls"
-                + " --listen-peer-urls=https://h:1,http://h:2"))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("all https or all http");
+                .hasMessageContaining("which has another scheme");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,TLS_AES_128_GCM_SHA256              | false | false
+            TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA | true  | false
+            TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA                                       | true  | true
+            TLS_AES_128_GCM_SHA256                                                    | false | true
+            """)
+    void suitesThatAreNotOfferedGetANote(String suites, boolean isDropped, boolean isOnly13)
+            throws Exception {
+        List<String> notes = config(
+                "--auto-tls --listen-client-urls=https://h:1 --advertise-client-urls=https://h:1"
+                        + " --cipher-suites=" + suites)
+                .tlsNotes();
+
+        assertThat(notes).filteredOn(note -> note.contains("3DES_EDE_CBC_SHA, which"))
+                .hasSize(isDropped ? 1 : 0);
+        assertThat(notes).filteredOn(note -> !note.contains("3DES"))
+                .hasSize(isOnly13 ? 1 : 0).allMatch(note -> note.endsWith("only TLS 1.3"));
     }
 
     @Test
@@ -144,7 +172,7 @@ class TlsFlagsTest {
     @ValueSource(strings = {"TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305",
         "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256"})
     void bothGoNamesOfAChaChaSuiteAreKnown(String name) throws Exception {
-        assertThat(GoTls.cipherSuites(name + ", TLS_AES_128_GCM_SHA256", List.of("TLSv1.2")))
+        assertThat(GoTls.cipherSuites(name + ", ", List.of("TLSv1.2")))
                 .containsExactly("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
     }
 

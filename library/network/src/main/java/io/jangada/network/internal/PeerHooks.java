@@ -23,6 +23,11 @@ public interface PeerHooks {
         return Optional.empty();
     }
 
+    /** Replaces the TLS of the network's options, which is the same for all addresses. */
+    default Optional<PeerEncryption> encryption() {
+        return Optional.empty();
+    }
+
     /** This member has opened its stream of messages to {@code peer}, and each has admitted the other. */
     default void established(long peer) {}
 

@@ -122,7 +122,7 @@ final class Acceptor {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        accept(channel);
+                        accept(channel, address);
                     }
                 })
                 .bind(place);
@@ -145,7 +145,7 @@ final class Acceptor {
         }
     }
 
-    private void accept(Channel channel) {
+    private void accept(Channel channel, HostPort address) {
         channel.closeFuture().addListener(ignored -> connections.decrementAndGet());
         if (connections.incrementAndGet() > limits.connectionsMax()) {
             refused(String.valueOf(channel.remoteAddress()),
@@ -159,7 +159,7 @@ final class Acceptor {
         var connection = new Connection(channel, handshake);
         handshake.connection = connection;
         channel.pipeline().addLast(new HttpSniffer(() -> serveHttp(connection)), connection);
-        encryption.accepted(connection);
+        encryption.accepted(connection, address);
         int millis = limits.times().handshakeMillis();
         ChannelTimers.schedule(channel, () -> {
             if (!handshake.done) {

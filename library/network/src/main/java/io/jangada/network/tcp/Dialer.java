@@ -250,6 +250,7 @@ final class Dialer {
         private @Nullable Connection connection;
         /** Whether the handshake has begun, and has not reached its time limit. */
         private boolean isUnderWay;
+        private boolean isTls;
         private boolean isWelcomed;
         private int features;
         private boolean closed;
@@ -265,7 +266,7 @@ final class Dialer {
                 return;
             }
             isUnderWay = true;
-            encryption.dialed(current, dialing.peer,
+            isTls = encryption.dialed(current, dialing.peer,
                     () -> current.send(FrameKind.HELLO, NO_GROUP, dialing.hello.encoded()));
             int millis = dialing.attempt.patience().handshakeMillis();
             ChannelTimers.schedule(current.channel(), () -> {
@@ -342,7 +343,7 @@ final class Dialer {
                 if (isUnderWay && !dialing.done && !Acceptor.isProbe(reason)) {
                     dialing.attempt.rejected();
                 }
-                boolean mute = reason.equals(Connection.CLOSED_BY_OTHER) && encryption.isPlain();
+                boolean mute = reason.equals(Connection.CLOSED_BY_OTHER) && !isTls;
                 dialing.reasons.add(remote + ": " + reason
                         + (mute
                                 ? " without a response: it may want TLS, which this member does not use"

@@ -2,12 +2,15 @@
 package io.jangada.network.tcp;
 
 import io.jangada.network.HostPort;
+import io.jangada.network.internal.PeerEncryption;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Adds TLS to connections, if it is configured. If a handshake fails, the connection closes with a
@@ -21,35 +24,40 @@ final class Encryption {
      */
     private static final String HERE = "localhost";
 
-    private final @Nullable TlsContexts contexts;
+    private final PeerEncryption choice;
 
     Encryption(TcpOptions options) {
-        this.contexts = options.tls().orElse(null);
-    }
-
-    boolean isPlain() {
-        return contexts == null;
+        this.choice = options.hooks().encryption()
+                .orElseGet(() -> PeerEncryption.everywhere(options.tls()));
     }
 
     /**
      * Adds TLS to a connection from this member to {@code peer}. After {@code then}, data may be
      * sent.
+     *
+     * @return whether the connection uses TLS
      */
-    void dialed(Connection connection, HostPort peer, Runnable then) {
-        TlsContexts tls = contexts;
-        if (tls == null) {
+    boolean dialed(Connection connection, HostPort peer, Runnable then) {
+        Optional<CompletableFuture<SslContext>> tls = choice.dialer(peer);
+        if (tls.isEmpty()) {
             then.run();
-            return;
+            return false;
         }
         String host = peer.socket().isPresent() ? HERE : peer.host();
-        tls.current(now -> onLoop(connection, () -> handshake(connection,
-                channel -> now.dialer().newHandler(channel.alloc(), host, peer.port()),
-                then)));
+        var ignored = tls.get().whenComplete((context, failure) -> onLoop(connection, () -> {
+            if (failure == null) {
+                handshake(connection,
+                        channel -> context.newHandler(channel.alloc(), host, peer.port()), then);
+            } else {
+                connection.close("this member cannot use TLS: " + failure.getMessage());
+            }
+        }));
+        return true;
     }
 
-    /** Adds TLS to a connection from a peer. Nothing is read before that. */
-    void accepted(Connection connection) {
-        TlsContexts tls = contexts;
+    /** Adds TLS to a connection from a peer to the port at {@code address}. Nothing is read before that. */
+    void accepted(Connection connection, HostPort address) {
+        TlsContexts tls = choice.listener(address).orElse(null);
         if (tls == null) {
             return;
         }

@@ -86,7 +86,7 @@ public final class TcpInquiry {
     }
 
     private void begin(Connection connection, HostPort address, long group) {
-        new Encryption(options).dialed(connection, address, () -> connection
+        boolean unusedIsTls = new Encryption(options).dialed(connection, address, () -> connection
                 .send(FrameKind.QUESTION, group, ByteBuffer.allocate(1)));
         int millis = limits.times().handshakeMillis();
         ChannelTimers.schedule(connection.channel(),

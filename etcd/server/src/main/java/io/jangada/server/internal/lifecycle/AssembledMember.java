@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
-import io.jangada.network.tcp.TcpOptions;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.StartException;
 import io.jangada.server.auth.JwtTokens;
@@ -12,6 +11,7 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.internal.lifecycle.ports.ClientPorts;
+import io.jangada.server.internal.lifecycle.ports.PeerKeys;
 import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.internal.shared.text.StartErrors;
 import io.jangada.server.lease.LeaseKeeper;
@@ -77,9 +77,9 @@ public final class AssembledMember {
     private void takeSteps(Sampler sampler) throws StartException, IOException {
         OpenPorts ports = OpenPorts.open(shared);
         clientPorts = ports.clients();
-        TcpOptions peerOptions = shared.tls().peers();
+        PeerKeys peerKeys = shared.tls().peers();
         Tokens tokens = tokens(); // Before entries are applied, since some of them store tokens.
-        OpenData data = new OpenData(shared, peerOptions);
+        OpenData data = new OpenData(shared, peerKeys);
         host = data.host();
         StartedGroup group = StartedGroup.start(shared, data, leases);
         ClientServices.Parts parts = new ServiceWiring(shared, ports, group).wire(tokens, sampler);
@@ -167,6 +167,7 @@ public final class AssembledMember {
         if (!ending.closing() || ports == null) {
             return stopNow();
         }
+        shared.restrictions().streams().drain();
         return ports.drain(DRAIN_MAX, shared.platform().workers()::await)
                 .thenCompose(ignored -> stopNow());
     }

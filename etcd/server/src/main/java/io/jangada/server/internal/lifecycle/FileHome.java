@@ -9,7 +9,6 @@ import io.jangada.mvcc.rocksdb.RoomListener;
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.network.tcp.TcpIdentity;
-import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.network.tcp.TcpInquiry.Reply;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tcp.TcpNetwork;
@@ -21,11 +20,15 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
+import io.jangada.server.internal.lifecycle.directory.PeerUrlsFile;
 import io.jangada.server.internal.lifecycle.directory.Quarantine;
 import io.jangada.server.internal.lifecycle.directory.RebuildSteps;
 import io.jangada.server.internal.lifecycle.ports.Descriptors;
 import io.jangada.server.internal.lifecycle.ports.OriginKeeper;
+import io.jangada.server.internal.lifecycle.ports.PeerInquiry;
+import io.jangada.server.internal.lifecycle.ports.PeerKeys;
 import io.jangada.server.internal.lifecycle.ports.PeerPort;
+import io.jangada.server.internal.lifecycle.ports.PeerSchemes;
 import io.jangada.server.internal.lifecycle.restore.EtcdImport;
 import io.jangada.server.internal.lifecycle.restore.ForcedCluster;
 import io.jangada.server.internal.shared.text.Loggers;
@@ -36,6 +39,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -50,23 +56,25 @@ final class FileHome implements MemberHome {
 
     private final ServerConfig config;
     private final ThreadWorkers workers;
-    private final TcpOptions peerOptions;
+    private final PeerKeys peerKeys;
     private final UnaryOperator<Network> wires;
-    private final TcpInquiry inquiry;
+    private final PeerInquiry inquiry;
     private final DataDirectory data;
     private final Path directory;
+    /** The starting thread writes it before the network starts; any thread reads it. */
+    private volatile @Nullable PeerSchemes schemes;
     /** The starting thread writes it; the stopping thread reads it. */
     private volatile @Nullable RocksBackend database;
 
     /** Opens the data directory, after an import of etcd's data if one is due. {@code wires} wraps the network to the peers. */
-    FileHome(ServerConfig config, ThreadWorkers workers, TcpOptions peerOptions,
+    FileHome(ServerConfig config, ThreadWorkers workers, PeerKeys peerKeys,
             UnaryOperator<Network> wires) throws StartException, IOException {
         this.config = config;
         this.workers = workers;
-        this.peerOptions = peerOptions;
+        this.peerKeys = peerKeys;
         this.wires = wires;
         directory = config.dataDir().resolve("member");
-        inquiry = new TcpInquiry(peerOptions, TcpLimits.DEFAULTS, workers.peerRuntime());
+        inquiry = new PeerInquiry(peerKeys, TcpLimits.DEFAULTS, workers.peerRuntime());
         EtcdImport.run(config);
         DataDirectory.makeWalDirectory(config.walDir(), config.dataDir());
         data = DataDirectory.open(config.dataDir(), new FirstStart(config, inquiry));
@@ -79,6 +87,7 @@ final class FileHome implements MemberHome {
 
     @Override
     public RebuildSteps resume() throws StartException, IOException {
+        schemes = new PeerSchemes(config, new PeerUrlsFile(directory), workers.background());
         ForcedCluster.resume(config, data);
         return new Quarantine(directory, config.walDir());
     }
@@ -112,18 +121,33 @@ final class FileHome implements MemberHome {
     public RaftHostBuilder equip(RaftHostBuilder host, Supplier<Optional<LocalMember>> member)
             throws IOException {
         long self = identity().memberId();
-        PeerPort port = new PeerPort(new OriginKeeper(data, new SecureRandom()), self, member);
+        PeerPort port = new PeerPort(new OriginKeeper(data, new SecureRandom()),
+                peerKeys.encryption(schemes()::isTls), self, member);
         Network network = new TcpNetwork(new TcpIdentity(identity().clusterId(), self),
                 config.listenPeerUrls().stream().map(ServerUrl::address).toList(),
-                peerOptions.withAdmission(port), TcpLimits.DEFAULTS, workers.peerRuntime());
+                TcpOptions.PLAIN.withAdmission(port), TcpLimits.DEFAULTS, workers.peerRuntime());
         return host.network(wires.apply(network));
+    }
+
+    @Override
+    public void followMembers(Map<Long, List<String>> peerUrls, long index) {
+        schemes().follow(peerUrls, index);
+    }
+
+    @Override
+    public void caughtUp() {
+        schemes().caughtUp();
+    }
+
+    private PeerSchemes schemes() {
+        return Objects.requireNonNull(schemes);
     }
 
     /* An inquiry blocks while it looks up a name, so it begins on a background thread. */
     @Override
     public CompletableFuture<Reply> ask(HostPort address) {
         return CompletableFuture.completedFuture(address).thenComposeAsync(
-                at -> inquiry.askWithCredential(at, DataDirectory.GROUP), workers.background());
+                at -> inquiry.ask(at, schemes().isTls(at)), workers.background());
     }
 
     @Override

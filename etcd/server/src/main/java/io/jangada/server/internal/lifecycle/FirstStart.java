@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
-import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.server.StartException;
 import io.jangada.server.config.Bootstrap;
 import io.jangada.server.config.ConfigException;
@@ -12,6 +11,8 @@ import io.jangada.server.discovery.DiscoveryException;
 import io.jangada.server.discovery.Registry;
 import io.jangada.server.discovery.SrvRecords;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
+import io.jangada.server.internal.lifecycle.ports.PeerInquiry;
+import io.jangada.server.internal.lifecycle.ports.PeerSchemes;
 import java.util.stream.Collectors;
 
 /**
@@ -22,11 +23,11 @@ import java.util.stream.Collectors;
  * @param inquiry asks the other members, which may belong to an existing cluster
  * @param patience how long to wait for them
  */
-record FirstStart(ServerConfig config, TcpInquiry inquiry, Joining.Patience patience)
+record FirstStart(ServerConfig config, PeerInquiry inquiry, Joining.Patience patience)
         implements
             DataDirectory.Beginning {
 
-    FirstStart(ServerConfig config, TcpInquiry inquiry) {
+    FirstStart(ServerConfig config, PeerInquiry inquiry) {
         this(config, inquiry, Joining.Patience.DEFAULT);
     }
 
@@ -47,6 +48,11 @@ record FirstStart(ServerConfig config, TcpInquiry inquiry, Joining.Patience pati
         return joining(complete).founder(DataDirectory.Identity.of(complete));
     }
 
+    @Override
+    public boolean listensWithTls() {
+        return PeerSchemes.listensWithTls(config);
+    }
+
     /** Throws if {@link #identity} would be refused now. It only asks: it does not register this member. */
     void look() throws StartException {
         check();
@@ -63,7 +69,7 @@ record FirstStart(ServerConfig config, TcpInquiry inquiry, Joining.Patience pati
     }
 
     private Joining joining(ServerConfig complete) {
-        return new Joining(complete, inquiry, DataDirectory.GROUP, patience);
+        return new Joining(complete, inquiry, patience);
     }
 
     /* The configuration with the initial cluster. If the flags do not list the members, they come from a discovery registry or from DNS. */

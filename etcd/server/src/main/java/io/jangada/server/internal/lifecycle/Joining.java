@@ -10,6 +10,7 @@ import io.jangada.server.config.SamePlaces;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
+import io.jangada.server.internal.lifecycle.ports.PeerInquiry;
 import io.jangada.server.internal.services.origin.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,8 +40,7 @@ final class Joining {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final ServerConfig config;
-    private final TcpInquiry inquiry;
-    private final long group;
+    private final PeerInquiry inquiry;
     private final Patience patience;
 
     /**
@@ -62,10 +62,9 @@ final class Joining {
         }
     }
 
-    Joining(ServerConfig config, TcpInquiry inquiry, long group, Patience patience) {
+    Joining(ServerConfig config, PeerInquiry inquiry, Patience patience) {
         this.config = config;
         this.inquiry = inquiry;
-        this.group = group;
         this.patience = patience;
     }
 
@@ -186,7 +185,7 @@ final class Joining {
         for (HostPort other : others()) {
             /* Each member has its own thread, since the look-up of a name may take longer than the question. */
             replies.put(other, CompletableFuture
-                    .supplyAsync(() -> inquiry.askWithCredential(other, group).join(),
+                    .supplyAsync(() -> inquiry.ask(other, isTls(other)).join(),
                             task -> Thread.ofPlatform().daemon().name("ask-" + other)
                                     .start(task))
                     .orTimeout(patience.answer().toMillis(), TimeUnit.MILLISECONDS));
@@ -236,12 +235,11 @@ final class Joining {
         Map<Long, List<String>> urls = new TreeMap<>();
         Map<Long, String> named = new TreeMap<>();
         long self = 0;
-        boolean isTls = config.listenPeerUrls().getFirst().isTls();
         for (Member member : roster.members()) {
             List<HostPort> at = member.addresses();
             self = self == 0 && SamePlaces.lead(at, own, Duration.ZERO) ? member.id() : self;
             urls.put(member.id(),
-                    at.stream().map(one -> ServerUrl.text(one, isTls)).toList());
+                    at.stream().map(one -> ServerUrl.text(one, isTls(one))).toList());
             named.put(member.id(), names.entrySet().stream()
                     .filter(one -> SamePlaces.lead(at, one.getKey(), Duration.ZERO))
                     .map(Map.Entry::getValue).findFirst().orElse(""));
@@ -249,6 +247,14 @@ final class Joining {
         return self == 0
                 ? Optional.empty()
                 : Optional.of(new DataDirectory.Identity(roster.clusterId(), self, urls, named));
+    }
+
+    /* A roster has no schemes, so they come from --initial-cluster. An address that is not there gets TLS if any URL has it. */
+    private boolean isTls(HostPort address) {
+        List<ServerUrl> all = config.initialCluster().values().stream().flatMap(List::stream)
+                .toList();
+        List<ServerUrl> its = all.stream().filter(url -> url.address().equals(address)).toList();
+        return (its.isEmpty() ? all : its).stream().anyMatch(ServerUrl::isTls);
     }
 
     private static List<HostPort> addresses(List<ServerUrl> urls) {

@@ -14,6 +14,8 @@ import io.jangada.server.member.LocalMember;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -36,6 +38,12 @@ public interface MemberHome extends AutoCloseable {
     /** Gives {@code host} its disk and its network. The peer port asks {@code member} for its answers. */
     RaftHostBuilder equip(RaftHostBuilder host, Supplier<Optional<LocalMember>> member)
             throws IOException;
+
+    /** Tells the network the peer URLs in the state at the applied {@code index}, by member ID. Any thread; does not block. */
+    default void followMembers(Map<Long, List<String>> peerUrls, long index) {}
+
+    /** Tells the network that those URLs are current. Any thread; does not block. */
+    default void caughtUp() {}
 
     /** Asks who runs at the peer port {@code address}. Any thread; does not block. */
     CompletableFuture<Reply> ask(HostPort address);

@@ -19,10 +19,12 @@ import org.slf4j.Logger;
  * @param self the ID of this member
  * @param leases measures the time of leases
  * @param metrics counts changes of the leader
+ * @param membersChanged runs when the state may have another member list
  * @param removed runs when this member was removed
  * @param failed runs when the group has stopped because of a failure
  */
-record MemberObserver(long self, LeaseKeeper leases, ServerMetrics metrics, Runnable removed,
+record MemberObserver(long self, LeaseKeeper leases, ServerMetrics metrics, Runnable membersChanged,
+        Runnable removed,
         Consumer<Throwable> failed) implements RaftObserver {
 
     private static final Logger LOGGER = Loggers.SERVER;
@@ -30,6 +32,7 @@ record MemberObserver(long self, LeaseKeeper leases, ServerMetrics metrics, Runn
     @Override
     public void membershipChanged(ConfState confState, Optional<ConfChange> change) {
         LOGGER.info("membership changed conf-state=\"{}\"", confState);
+        membersChanged.run();
         if (change.stream().flatMap(one -> one.changes().stream()).anyMatch(
                 one -> one.type() == ConfChangeType.REMOVE_NODE && one.nodeId() == self)) {
             removed.run();

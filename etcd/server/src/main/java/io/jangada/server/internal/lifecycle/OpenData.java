@@ -3,7 +3,6 @@ package io.jangada.server.internal.lifecycle;
 
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
-import io.jangada.network.tcp.TcpOptions;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
@@ -18,6 +17,7 @@ import io.jangada.server.internal.lifecycle.directory.EmptyState;
 import io.jangada.server.internal.lifecycle.directory.Quarantine;
 import io.jangada.server.internal.lifecycle.directory.RebuildSteps;
 import io.jangada.server.internal.lifecycle.directory.StoredMember;
+import io.jangada.server.internal.lifecycle.ports.PeerKeys;
 import io.jangada.server.internal.services.origin.Origin;
 import io.jangada.server.internal.shared.text.ScriptMessages;
 import io.jangada.server.metrics.TimedBackend;
@@ -44,11 +44,11 @@ final class OpenData {
     private final RaftHost host;
 
     /** Opens the data. It first finishes an import, a forced cluster or a step of a rebuild, if one is due. */
-    OpenData(SharedParts shared, TcpOptions peerOptions) throws StartException, IOException {
+    OpenData(SharedParts shared, PeerKeys peerKeys) throws StartException, IOException {
         this.shared = shared;
         config = shared.config();
         tuning = shared.platform().tuning();
-        home = shared.teardown().ownData(shared.platform().openHome(peerOptions));
+        home = shared.teardown().ownData(shared.platform().openHome(peerKeys));
         shared.teardown().endWith(home::awaitReleased);
         rebuild = home.resume();
         identity = home.identity();
@@ -58,6 +58,7 @@ final class OpenData {
                 () -> shared.ending().rebuild(RebuildReason.stuck(identity.memberId())));
         store = openState();
         peerUrls = repair.peerUrls();
+        followMembers();
         beganEmpty = isEmpty();
         host = openLog();
     }
@@ -96,6 +97,13 @@ final class OpenData {
                 .tracing(true).version(tuning.stateVersion());
         return shared.teardown()
                 .ownHost(repair.open(tuning.host(home.equip(builder, shared.member()))));
+    }
+
+    /** Passes the member list in the state on to the network. Any thread. */
+    void followMembers() {
+        try (ReadView view = store.view()) {
+            home.followMembers(StateRepair.storedPeerUrls(view), Applier.applied(view).index());
+        }
     }
 
     /** Starts the Raft group, which applies the log to {@code machine}. */

@@ -1,11 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
-import io.jangada.network.tcp.TcpOptions;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.lifecycle.ports.ClientPorts;
+import io.jangada.server.internal.lifecycle.ports.PeerKeys;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.random.RandomGenerator;
@@ -36,8 +36,8 @@ public interface Platform {
     /** Lets connections reach {@code clients}. Throws if one of the member's ports is in use. */
     void listen(ClientPorts clients) throws StartException;
 
-    /** Locks the member's data directory. A first start may ask other members for its identity, with {@code peerOptions}. */
-    MemberHome openHome(TcpOptions peerOptions) throws StartException, IOException;
+    /** Locks the member's data directory. A first start may ask other members for its identity, with {@code peerKeys}. */
+    MemberHome openHome(PeerKeys peerKeys) throws StartException, IOException;
 
     /** Prepares the process for its first request. */
     void warmUp();

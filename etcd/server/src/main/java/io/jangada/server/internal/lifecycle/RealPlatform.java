@@ -3,7 +3,6 @@ package io.jangada.server.internal.lifecycle;
 
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.network.Network;
-import io.jangada.network.tcp.TcpOptions;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
@@ -13,6 +12,7 @@ import io.jangada.server.http.WarmUp;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import io.jangada.server.internal.lifecycle.ports.ClientPorts;
 import io.jangada.server.internal.lifecycle.ports.Listening;
+import io.jangada.server.internal.lifecycle.ports.PeerKeys;
 import io.jangada.server.internal.lifecycle.restore.EtcdImport;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -87,8 +87,8 @@ public final class RealPlatform implements Platform {
     }
 
     @Override
-    public MemberHome openHome(TcpOptions peerOptions) throws StartException, IOException {
-        return new FileHome(config, workers, peerOptions, wires);
+    public MemberHome openHome(PeerKeys peerKeys) throws StartException, IOException {
+        return new FileHome(config, workers, peerKeys, wires);
     }
 
     @Override

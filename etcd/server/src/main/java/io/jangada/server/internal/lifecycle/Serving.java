@@ -96,6 +96,7 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
     }
 
     private void published() {
+        group.data().home().caughtUp();
         ports.clients().logServing();
         Readiness.await(group.member(), () -> {
             ScriptMessages.ready();

@@ -1,15 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
-import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.network.tcp.TcpLimits;
-import io.jangada.network.tcp.TcpOptions;
 import io.jangada.network.tcp.TcpRuntime;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import io.jangada.server.internal.lifecycle.directory.DirectoryMove;
 import io.jangada.server.internal.lifecycle.ports.MemberTls;
+import io.jangada.server.internal.lifecycle.ports.PeerInquiry;
+import io.jangada.server.internal.lifecycle.ports.PeerKeys;
 import io.jangada.server.internal.lifecycle.restore.EtcdImport;
 import io.jangada.server.internal.lifecycle.restore.ForcedCluster;
 import io.jangada.server.internal.shared.text.StartErrors;
@@ -90,8 +90,8 @@ public record StartRehearsal(ServerConfig config) {
             Path selfSigned = Files.createTempDirectory("jangada-doctor-");
             TcpRuntime runtime = TcpRuntime.standalone();
             try {
-                TcpOptions options = new MemberTls(config, runtime.blocking(), selfSigned).peers();
-                new FirstStart(config, new TcpInquiry(options, TcpLimits.DEFAULTS, runtime),
+                PeerKeys keys = new MemberTls(config, runtime.blocking(), selfSigned).peers();
+                new FirstStart(config, new PeerInquiry(keys, TcpLimits.DEFAULTS, runtime),
                         Joining.Patience.ONE_ROUND).look();
             } finally {
                 runtime.shutdown();

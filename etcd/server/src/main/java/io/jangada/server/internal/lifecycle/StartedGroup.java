@@ -68,9 +68,11 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
         shared.metrics().attach(member, leases, shared.auth());
         shared.member().set(member);
         member.node().addObserver(new MemberObserver(member.memberId(), leases, shared.metrics(),
+                data::followMembers,
                 () -> shared.ending().removed(member.memberId(), shared.threads().serverLoop()),
                 failure -> data.repair().stopped(failure,
                         member.node().status().confState().voters().size())));
+        data.followMembers(); // The group has applied entries before it had the observer.
     }
 
     private void startDuties(ServerThreads threads, AppliedEffects effects) {

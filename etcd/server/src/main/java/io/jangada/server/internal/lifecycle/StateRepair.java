@@ -162,11 +162,15 @@ final class StateRepair {
     }
 
     static Map<Long, List<String>> storedPeerUrls(MvccStore store) {
-        Map<Long, List<String>> stored = new TreeMap<>();
         try (ReadView view = store.view()) {
-            Members.all(view).forEach(member -> stored.put(member.getID(),
-                    member.getRaftAttributes().getPeerUrlsList()));
+            return storedPeerUrls(view);
         }
+    }
+
+    static Map<Long, List<String>> storedPeerUrls(ReadView view) {
+        Map<Long, List<String>> stored = new TreeMap<>();
+        Members.all(view).forEach(member -> stored.put(member.getID(),
+                member.getRaftAttributes().getPeerUrlsList()));
         return stored;
     }
 

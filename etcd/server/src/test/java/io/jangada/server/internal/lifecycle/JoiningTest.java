@@ -19,9 +19,7 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.harness.FreePorts;
 import io.jangada.harness.Polling;
-import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.network.tcp.TcpLimits;
-import io.jangada.network.tcp.TcpOptions;
 import io.jangada.network.tcp.TcpRuntime;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.EtcdServer;
@@ -31,6 +29,8 @@ import io.jangada.server.StartException;
 import io.jangada.server.config.InitialClusterState;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
+import io.jangada.server.internal.lifecycle.ports.MemberTls;
+import io.jangada.server.internal.lifecycle.ports.PeerInquiry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,7 +103,8 @@ class JoiningTest {
         TcpRuntime runtime = TcpRuntime.standalone();
         try {
             DataDirectory.open(config.dataDir(), new FirstStart(config,
-                    new TcpInquiry(TcpOptions.PLAIN, PATIENT, runtime),
+                    new PeerInquiry(new MemberTls(config, runtime.blocking()).peers(), PATIENT,
+                            runtime),
                     new Joining.Patience(Duration.ZERO, Duration.ofMinutes(1)))).close();
         } finally {
             runtime.shutdown();

@@ -18,7 +18,7 @@ class MemberObserverTest {
         ServerMetrics metrics = new ServerMetrics(false);
         MemberObserver observer = new MemberObserver(1,
                 new LeaseKeeper(virtual.loop(), virtual.loops().clock(), Duration.ZERO), metrics,
-                () -> {},
+                () -> {}, () -> {},
                 failure -> {});
         observer.leaderChanged(2, 1);
         observer.leaderChanged(0, 2);

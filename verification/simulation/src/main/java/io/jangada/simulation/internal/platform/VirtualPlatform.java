@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.platform;
 
-import io.jangada.network.tcp.TcpOptions;
 import io.jangada.raftnode.EventLoops;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
@@ -12,6 +11,7 @@ import io.jangada.server.internal.lifecycle.StopExceptions;
 import io.jangada.server.internal.lifecycle.Tuning;
 import io.jangada.server.internal.lifecycle.Workers;
 import io.jangada.server.internal.lifecycle.ports.ClientPorts;
+import io.jangada.server.internal.lifecycle.ports.PeerKeys;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -81,7 +81,7 @@ public final class VirtualPlatform implements Platform {
     public void listen(ClientPorts clients) {}
 
     @Override
-    public MemberHome openHome(TcpOptions peerOptions) {
+    public MemberHome openHome(PeerKeys peerKeys) {
         return home;
     }
 

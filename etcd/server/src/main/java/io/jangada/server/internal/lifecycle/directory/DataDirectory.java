@@ -123,6 +123,11 @@ public final class DataDirectory implements AutoCloseable {
 
         /** The identity to store. It may ask other members, and block. */
         Identity identity() throws StartException, IOException;
+
+        /** Whether the member has a peer port with TLS. An import or a restore does not know that. */
+        default boolean listensWithTls() {
+            return false;
+        }
     }
 
     /** Creates the log's directory if it is outside {@code dataDir}. If that fails, nothing is written to {@code dataDir}. */
@@ -157,7 +162,7 @@ public final class DataDirectory implements AutoCloseable {
                 // A rollback releases this lock before it moves the member.
                 refuseDuringRollback(dataDir);
                 refuseForeignData(dataDir);
-                Identity identity = identity(file, beginning);
+                Identity identity = identity(directory, file, beginning);
                 opened = true;
                 return new DataDirectory(lock, file, identity);
             } finally {
@@ -253,7 +258,7 @@ public final class DataDirectory implements AutoCloseable {
                 + " directory, and restore a backup"));
     }
 
-    private static Identity identity(TextCopies file, Beginning beginning)
+    private static Identity identity(Path directory, TextCopies file, Beginning beginning)
             throws IOException, StartException {
         if (file.exists()) {
             String lines = lines(file);
@@ -266,17 +271,28 @@ public final class DataDirectory implements AutoCloseable {
             return known;
         }
         Identity identity = beginning.identity();
+        recordSchemes(new PeerUrlsFile(directory), identity, beginning);
         file.store(encode(identity));
         return identity;
     }
 
-    /**
-     * Whether the directory has no member yet. An earlier start may have left its lock, and a part of the identity if the disk was full.
-     */
+    /* Without that file, the member would connect to all peers as it listens. */
+    private static void recordSchemes(PeerUrlsFile file, Identity identity, Beginning beginning)
+            throws IOException {
+        List<String> urls = identity.peerUrls().values().stream().flatMap(List::stream).toList();
+        boolean differ = urls.stream()
+                .anyMatch(url -> PeerUrlsFile.isTls(url) != beginning.listensWithTls());
+        file.store(differ
+                ? Optional.of(new PeerUrlsFile.Content(PeerUrlsFile.Content.INITIAL, urls))
+                : Optional.empty());
+    }
+
+    /** Whether the directory has no member yet. An earlier start may have left its lock, the peer URLs, and a part of the identity. */
     private static boolean hasNoMember(Path directory) throws IOException {
         try (var files = Files.list(directory)) {
             return files.allMatch(
-                    file -> file.endsWith(LOCK) || file.endsWith(IDENTITY + TextCopies.PART));
+                    file -> file.endsWith(LOCK) || file.endsWith(IDENTITY + TextCopies.PART)
+                            || String.valueOf(file.getFileName()).startsWith(PeerUrlsFile.NAME));
         }
     }
 

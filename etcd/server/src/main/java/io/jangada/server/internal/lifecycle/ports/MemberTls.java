@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle.ports;
 
-import io.jangada.network.tcp.TcpOptions;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.SelfSigned;
 import io.jangada.network.tls.TlsContexts;
@@ -12,21 +11,21 @@ import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** Creates the TLS contexts of a member's ports from its configuration. For the starting thread; blocks. */
+/** Creates the TLS contexts of a member's ports from its configuration. Thread-safe; blocks. */
 public final class MemberTls {
     /** The directory for certificates that the member makes for itself, as in etcd. */
     private static final String SELF_SIGNED = "fixtures";
 
     private final ServerConfig config;
     private final Executor blocking;
-    private final Map<String, TlsContexts> opened = new HashMap<>();
+    private final Map<String, TlsContexts> opened = new ConcurrentHashMap<>();
     private final Path selfSigned;
 
     /**
@@ -56,17 +55,13 @@ public final class MemberTls {
     }
 
     /**
-     * The TLS options of the peer port, and of connections to other members.
+     * The TLS contexts of the peer ports, and of connections to other members.
      *
-     * @throws IOException as for the client port
+     * @throws IOException as for the client port, if a peer port uses TLS
      */
-    public TcpOptions peers() throws IOException {
-        if (!config.listenPeerUrls().getFirst().isTls()) {
-            return TcpOptions.PLAIN;
-        }
-        return contexts(config.tls().peers(), "peer",
-                hosts(config.listenPeerUrls(), config.initialAdvertisePeerUrls()))
-                .map(TcpOptions.PLAIN::withTls).orElse(TcpOptions.PLAIN);
+    public PeerKeys peers() throws IOException {
+        return new PeerKeys(config, () -> contexts(config.tls().peers(), "peer",
+                hosts(config.listenPeerUrls(), config.initialAdvertisePeerUrls())), blocking);
     }
 
     private Optional<TlsContexts> contexts(TlsSide side, String name, List<String> hosts)

@@ -2,6 +2,7 @@
 package io.jangada.server.internal.lifecycle.ports;
 
 import io.jangada.network.internal.LoggedReasons;
+import io.jangada.network.internal.PeerEncryption;
 import io.jangada.network.internal.PeerHooks;
 import io.jangada.network.tcp.Admission;
 import io.jangada.raft.model.Bytes;
@@ -16,13 +17,16 @@ import java.util.function.Supplier;
 /** Adds to the admission of peers the answers and log messages that tools for etcd expect at the peer port. Thread-safe. */
 public final class PeerPort implements Admission, PeerHooks {
     private final Admission admission;
+    private final PeerEncryption encryption;
     private final long self;
     private final Supplier<Optional<LocalMember>> member;
     private final LoggedReasons mismatches = new LoggedReasons(InstantSource.system());
 
     /** For the member with the ID {@code self}. {@code member} is empty while it starts. */
-    public PeerPort(Admission admission, long self, Supplier<Optional<LocalMember>> member) {
+    public PeerPort(Admission admission, PeerEncryption encryption, long self,
+            Supplier<Optional<LocalMember>> member) {
         this.admission = admission;
+        this.encryption = encryption;
         this.self = self;
         this.member = member;
     }
@@ -40,6 +44,11 @@ public final class PeerPort implements Admission, PeerHooks {
     @Override
     public Verdict admit(long peer, Bytes credential) {
         return admission.admit(peer, credential);
+    }
+
+    @Override
+    public Optional<PeerEncryption> encryption() {
+        return Optional.of(encryption);
     }
 
     @Override

@@ -228,7 +228,9 @@ public final class EtcdImport {
             moveLog();
         }
         DirectoryMove.rename(imported, member);
-        LOGGER.info("imported the data of etcd data-dir={}", dataDir);
+        LOGGER.info("imported the data of etcd data-dir={} hint=\"member/snap/db no longer exists."
+                + " If a script tests for that file, let it test for member/identity too\"",
+                dataDir);
     }
 
     private void moveLog() throws IOException {

@@ -120,6 +120,9 @@ class EtcdImportTest {
             assertThat(imported.identity().origin().isNewCluster()).as("a restored origin")
                     .isTrue();
         }
+        assertThat(data.resolve("member/snap/db")).doesNotExist();
+        assertThat(data.resolve("member/identity")).as("what start scripts test for")
+                .isRegularFile();
         assertThat(data.resolve("member.etcd/snap/db")).hasBinaryContent(database);
         assertThat(data.resolve("member.etcd/wal").resolve(LOG)).exists();
         assertThat(data.resolve("member.importing")).doesNotExist();

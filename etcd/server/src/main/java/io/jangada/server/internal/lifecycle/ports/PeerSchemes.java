@@ -1,0 +1,165 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.lifecycle.ports;
+
+import io.jangada.network.HostPort;
+import io.jangada.server.StartException;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerUrl;
+import io.jangada.server.internal.lifecycle.directory.PeerUrlsFile;
+import io.jangada.server.internal.lifecycle.directory.PeerUrlsFile.Content;
+import io.jangada.server.internal.shared.text.Loggers;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a connection to a peer uses TLS (ADR 42). A member obeys the scheme of each peer URL, as etcd does.
+ *
+ * <p>Releases up to 0.6.0 ignored these schemes, so their member lists may be wrong. A member without a {@link PeerUrlsFile} therefore
+ * connects as it listens. It begins to obey once it has caught up, and finds that no URL contradicts that.
+ *
+ * <p>Thread-safe: one lock for changes, which publishes the result for the event loops. The file has its own lock.
+ */
+public final class PeerSchemes {
+    private final boolean listensWithTls;
+    private final PeerUrlsFile file;
+    private final Executor fileWork;
+    private Map<Long, List<String>> members = Map.of();
+    private long membersIndex = -1;
+    private boolean isCaughtUp;
+    private Map<Long, List<String>> warnedOf = Map.of();
+    /** Null while the member connects as it listens. Written under the lock, read by any thread. */
+    private volatile @Nullable Obeyed obeyed;
+
+    private record Obeyed(Content content, Map<HostPort, Boolean> isTlsByAddress) {
+        static Obeyed of(Content content) {
+            Map<HostPort, Boolean> isTls = new HashMap<>();
+            content.urls().stream().flatMap(PeerSchemes::parsed)
+                    .forEach(url -> isTls.merge(url.address(), url.isTls(), Boolean::logicalOr));
+            return new Obeyed(content, isTls);
+        }
+    }
+
+    /**
+     * Reads {@code file}. Blocks.
+     *
+     * @param fileWork writes the file again
+     */
+    public PeerSchemes(ServerConfig config, PeerUrlsFile file, Executor fileWork)
+            throws IOException, StartException {
+        this.listensWithTls = listensWithTls(config);
+        this.file = file;
+        this.fileWork = fileWork;
+        obeyed = file.load().filter(stored -> !hasChangedAtOnce(config, stored)).map(Obeyed::of)
+                .orElse(null);
+    }
+
+    /** Whether a peer port of {@code config} uses TLS. */
+    public static boolean listensWithTls(ServerConfig config) {
+        return config.listenPeerUrls().stream().anyMatch(ServerUrl::isTls);
+    }
+
+    /* Up to 0.6.0, operators turned TLS on or off by restarting all members with other flags. The member list then stays as it was. */
+    private boolean hasChangedAtOnce(ServerConfig config, Content stored) {
+        Stream<ServerUrl> flags = Stream
+                .concat(Stream.of(config.listenPeerUrls(), config.initialAdvertisePeerUrls()),
+                        config.initialCluster().values().stream())
+                .flatMap(List::stream);
+        return config.initialCluster().size() > 1
+                && flags.allMatch(url -> url.isTls() == listensWithTls)
+                && stored.urls().stream().allMatch(this::contradicts);
+    }
+
+    /** Whether a connection to {@code address} uses TLS. For an address without a URL, it does if any URL or own port does. */
+    public boolean isTls(HostPort address) {
+        Obeyed now = obeyed;
+        if (now == null) {
+            return listensWithTls;
+        }
+        return now.isTlsByAddress().getOrDefault(address,
+                listensWithTls || now.isTlsByAddress().containsValue(true));
+    }
+
+    /** Takes the peer URLs of the member list, by member ID, as they are at the applied {@code index}. */
+    public synchronized void follow(Map<Long, List<String>> peerUrls, long index) {
+        if (index >= membersIndex && !peerUrls.isEmpty()) {
+            members = peerUrls;
+            membersIndex = index;
+            reconsider();
+        }
+    }
+
+    /** Records that the member has applied an entry of its own, so its member list is current. */
+    public synchronized void caughtUp() {
+        isCaughtUp = true;
+        reconsider();
+    }
+
+    private void reconsider() {
+        Content listed = new Content(membersIndex,
+                members.values().stream().flatMap(List::stream).toList());
+        Obeyed before = obeyed;
+        if (before != null) {
+            Content old = before.content();
+            boolean isNews = old.index() == Content.INITIAL || !old.urls().equals(listed.urls());
+            if (isNews && (isCaughtUp || listed.index() > old.index())) {
+                obey(listed);
+            }
+        } else if (isCaughtUp && listed.urls().stream().noneMatch(this::contradicts)) {
+            obey(listed);
+        } else if (isCaughtUp && !members.equals(warnedOf)) {
+            warnedOf = members;
+            members.forEach(this::warn);
+            fileWork.execute(this::save); // Deletes a file that the flags have overruled.
+        }
+    }
+
+    private boolean contradicts(String url) {
+        return PeerUrlsFile.isTls(url) != listensWithTls;
+    }
+
+    private void obey(Content listed) {
+        obeyed = Obeyed.of(listed);
+        fileWork.execute(this::save);
+    }
+
+    private void warn(long member, List<String> urls) {
+        if (urls.stream().noneMatch(this::contradicts)) {
+            return;
+        }
+        Loggers.SERVER.warn(
+                "a peer URL has another scheme than this member uses member={} peer-urls={} hint=\"this member"
+                        + " connects to all peers {} TLS until all URLs agree. If that member listens {} TLS too,"
+                        + " correct its URLs with etcdctl member update, before you add or replace a member\"",
+                Long.toHexString(member), String.join(",", urls),
+                listensWithTls ? "with" : "without", listensWithTls ? "with" : "without");
+    }
+
+    /* After a failure, the next start takes the URLs from the state again. */
+    private void save() {
+        synchronized (file) {
+            try {
+                file.store(Optional.ofNullable(obeyed).map(Obeyed::content));
+            } catch (IOException failed) {
+                Loggers.SERVER.warn(
+                        "cannot write member/peer-urls hint=\"check the disk, and restart"
+                                + " this member before you change the scheme of a peer URL\"",
+                        failed);
+            }
+        }
+    }
+
+    private static Stream<ServerUrl> parsed(String url) {
+        try {
+            return Stream.of(ServerUrl.parse("peer URL", url));
+        } catch (ConfigException malformed) {
+            return Stream.empty(); // No member can run there.
+        }
+    }
+}
