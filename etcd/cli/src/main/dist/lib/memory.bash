@@ -15,7 +15,8 @@ read_budget() {
   budget=""
   if [ -n "${JANGADA_MEMORY:-}" ]; then
     if ! parse_size "${JANGADA_MEMORY%[iI]}" || [ "$kib" -lt "$BUDGET_MIN" ]; then
-      printf 'jangada: JANGADA_MEMORY is %q, must be a size such as 512m or 8g, and at least %dm\n' "$JANGADA_MEMORY" $((BUDGET_MIN / MIB)) >&2
+      printf 'jangada: JANGADA_MEMORY is %q, must be a size such as 512m or 8g, and at least %dm\n' \
+        "$JANGADA_MEMORY" $((BUDGET_MIN / MIB)) >&2
       exit 1
     fi
     budget=$kib

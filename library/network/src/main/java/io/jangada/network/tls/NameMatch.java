@@ -19,7 +19,9 @@ final class NameMatch {
                 && Stream.of(name.split("\\.", -1)).noneMatch(String::isEmpty);
     }
 
-    /** Whether {@code name} is {@code domain}, or lies below it. A leading dot leaves out the domain itself. The empty domain has all names. */
+    /**
+     * Whether {@code name} is {@code domain}, or lies below it. A leading dot leaves out the domain itself. The empty domain has all names.
+     */
     static boolean isInDomain(String name, String domain) {
         String lower = name.toLowerCase(Locale.ROOT);
         String suffix = domain.toLowerCase(Locale.ROOT);
