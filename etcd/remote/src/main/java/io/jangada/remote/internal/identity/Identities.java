@@ -12,6 +12,7 @@ import io.jangada.remote.internal.reader.Side;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** Reads the identity of a running cluster. No call reads values or adds a log entry, so each round can afford them. Stateless. */
@@ -29,9 +30,7 @@ public final class Identities {
         BackupSource.Builder source = BackupSource.newBuilder().setRevision(revision)
                 .setIndexMin(indexMin).setIndexMax(after.getRaftIndex())
                 .setTerm(after.getRaftTerm());
-        MemberList list = MemberList.of(side);
-        list.members().forEach(member -> source.addMembers(hash(member)));
-        source.setIsProxy(list.isOfProxy());
+        MemberList.of(side).members().forEach(member -> source.addMembers(hash(member)));
         side.client().endpoints().forEach(endpoint -> source.addEndpoints(hash(endpoint)));
         if (side.isJangada()) {
             Optional.of(side.standby()).filter(StandbyState::hasOrigin).map(StandbyState::getOrigin)
@@ -61,9 +60,11 @@ public final class Identities {
         if (side.hasRunSince(header.getRunsList())) {
             return Optional.empty();
         }
+        // A proxy shows the run of any one member. So another run proves no election, and the content must decide.
+        Set<Long> runs = MemberList.of(side).isOfProxy() ? Set.of() : side.runs();
         return IdentityRule.doubt(header,
                 BackupHeader.newBuilder().setCluster(side.clusterId()).setRevision(revision)
-                        .addAllRuns(side.runs())
+                        .addAllRuns(runs)
                         .setSource(read(side).toBuilder().addAllEndpoints(moreEndpoints)).build());
     }
 

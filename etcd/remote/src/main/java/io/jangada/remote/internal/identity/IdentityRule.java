@@ -57,10 +57,9 @@ final class IdentityRule {
         return !Collections.disjoint(one.getRunsList(), other.getRunsList());
     }
 
-    /* One of the runs stands for the command's connection. A proxy hides how many members there are. */
+    /* One of the runs stands for the command's connection. */
     private static boolean hasAllRuns(BackupHeader header) {
-        return !header.getSource().getIsProxy()
-                && header.getRunsCount() > header.getSource().getMembersCount();
+        return header.getRunsCount() > header.getSource().getMembersCount();
     }
 
     /* etcd needs a log entry for each revision. So writes never make up for the entries that a restore has dropped.

@@ -39,8 +39,9 @@ public final class Continuity {
     private Tail tail;
     private ResponseHeader lastHeader = ResponseHeader.getDefaultInstance();
     private long lastMillis;
-    /** The Raft terms at the first and at the latest {@link #confirm}; 0 before it. */
-    private long firstTerm;
+    /** The last Raft term in which the source is known to have had the tail; 0 before the first event or poll. */
+    private long tailTerm;
+    /** The Raft term at the latest {@link #confirm}; 0 before it. */
     private long confirmedTerm;
     private @Nullable String rollback;
     private boolean hasEnded;
@@ -73,9 +74,9 @@ public final class Continuity {
                 && header.getRaftTerm() == lastHeader.getRaftTerm();
         long pauseMillis = isSameSender ? Math.abs(millis - lastMillis) : Long.MAX_VALUE;
         if (pauseMillis >= PAUSE_MILLIS_MIN) {
-            boolean hasNewSender = lastHeader.getMemberId() == 0
-                    ? firstTerm != 0 && header.getRaftTerm() != firstTerm
-                    : !isSameSender;
+            boolean hasNewSender = (tailTerm != 0 && header.getRaftTerm() != tailTerm)
+                    || (lastHeader.getMemberId() != 0
+                            && header.getMemberId() != lastHeader.getMemberId());
             unconfirmed.add(new Pause(tail, pauseMillis, hasNewSender));
         }
         if (unconfirmed.size() > PAUSES_MAX) {
@@ -83,6 +84,7 @@ public final class Continuity {
                     .remove(Collections.min(unconfirmed, Comparator.comparingLong(Pause::millis)));
         }
         tail = tail.plus(response.getEventsList());
+        tailTerm = header.getRaftTerm();
         lastHeader = header;
         lastMillis = millis;
         notifyAll();
@@ -98,10 +100,10 @@ public final class Continuity {
         requireNoFall("revision", received, revision);
         requireNoFall("Raft term", last.getRaftTerm(), status.getRaftTerm());
         requireNoFall("Raft index", last.getRaftIndex(), status.getRaftIndex());
-        if (isElection(status)) { // A restored cluster may have reached the old revision, and stay idle there.
-            var unusedMatch = compare(source, tail());
-        }
-        record(status);
+        Tail newest = tail();
+        // After an election, a restored cluster may have reached the old revision, and stay idle there.
+        boolean hasTail = isElection(status) && compare(source, newest) == Tail.Match.EQUAL;
+        record(status, hasTail ? newest : null);
         confirmPauses(source);
     }
 
@@ -109,10 +111,12 @@ public final class Continuity {
         return confirmedTerm != 0 && status.getRaftTerm() != confirmedTerm;
     }
 
-    private synchronized void record(StatusResponse status) {
+    private synchronized void record(StatusResponse status, @Nullable Tail proved) {
         statuses.put(status.getHeader().getMemberId(), status);
         confirmedTerm = status.getRaftTerm();
-        firstTerm = firstTerm == 0 ? confirmedTerm : firstTerm;
+        if (tailTerm == 0 || tail.equals(proved)) {
+            tailTerm = confirmedTerm;
+        }
     }
 
     private synchronized Map<Long, StatusResponse> statuses() {

@@ -22,14 +22,6 @@ class IdentityRuleTest {
     }
 
     @Test
-    void otherRunBehindAProxyNeedsNoElection() {
-        now.setTerm(then.getTerm());
-        assertRefused(Doubt.OTHER_LOG, Kinship.SAME_ADDRESS);
-        now.setIsProxy(true);
-        assertAccepted(Kinship.SAME_IDENTITY);
-    }
-
-    @Test
     void commonRunNeedsNoIdentity() {
         earlier.clearSource();
         later.addRuns(11);

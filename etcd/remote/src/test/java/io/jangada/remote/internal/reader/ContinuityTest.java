@@ -105,6 +105,21 @@ class ContinuityTest {
     }
 
     @Test
+    void electionThatAPollHasCheckedCannotHideARollbackLater() {
+        proxy.isProxy = true;
+        proxy.keys = List.of(put(9));
+        answer(9, 6, 80);
+        continuity.confirm(source);
+        continuity.arrived(event(10, 1, 6), 60_000);
+        answer(10, 6, 81);
+        proxy.compactRevision = 10;
+
+        continuity.confirm(source);
+
+        assertThat(continuity.isBroken()).isFalse();
+    }
+
+    @Test
     void steadyWatchCostsNoRead() {
         for (long revision = 10; revision < 100; revision++) {
             arrive(revision, 1, revision);

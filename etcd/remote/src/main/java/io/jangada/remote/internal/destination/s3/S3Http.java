@@ -16,12 +16,14 @@ public final class S3Http implements SdkHttpService {
     private static final int CONNECTIONS_MAX = 128;
 
     private static final String CA_PROPERTY = "jangada.s3.cacert";
+    private static final String ENDPOINT_PROPERTY = "jangada.s3.endpoint";
 
     /** The SDK builds its own clients for credentials. Only global settings give them the proxy and the CAs. */
     static void becomeDefault(S3Settings settings) {
         System.getProperties().putIfAbsent(SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.property(),
                 S3Http.class.getName());
         System.setProperty(CA_PROPERTY, settings.caFile());
+        System.setProperty(ENDPOINT_PROPERTY, settings.endpoint());
         if (SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_FULL_URI.getStringValue().orElse("")
                 .startsWith("https:")) {
             settings.chosenCaFile().ifPresent(S3Trust::addToJdkClient);
@@ -30,7 +32,9 @@ public final class S3Http implements SdkHttpService {
 
     @Override
     public SdkHttpClient.Builder<?> createHttpClientBuilder() {
-        return builder(S3Settings.of("", "", System.getProperty(CA_PROPERTY, ""), ""),
+        return builder(
+                S3Settings.of(System.getProperty(ENDPOINT_PROPERTY, ""), "",
+                        System.getProperty(CA_PROPERTY, ""), ""),
                 S3Trust::forSts);
     }
 

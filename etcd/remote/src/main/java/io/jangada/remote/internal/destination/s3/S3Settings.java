@@ -115,7 +115,11 @@ public record S3Settings(String endpoint, String region, String caFile, String a
     Optional<Value> configuredCaFile() {
         return variable("AWS_CA_BUNDLE").map(this::inHome)
                 .or(() -> AwsProfile.setting("ca_bundle").map(this::inHome)
-                        .filter(file -> !isPlain() || new File(file.text()).exists()));
+                        .filter(file -> !isPlain() || isReadable(new File(file.text()))));
+    }
+
+    private static boolean isReadable(File file) {
+        return file.isFile() && file.canRead();
     }
 
     private boolean isPlain() {

@@ -70,6 +70,19 @@ class AwsProfileTest {
                 .chosenCaFile().orElseThrow().text()).isEqualTo("/home/me/other.pem");
     }
 
+    @ParameterizedTest
+    @CsvSource({"no-such-file", "."})
+    void credentialsForAStoreWithoutTlsNeedNoBundleEither(String bundle) throws IOException {
+        use("ca_bundle = " + bundle);
+        try {
+            S3Http.becomeDefault(settings("http://store.test", "", Map.of()));
+
+            assertThat(new S3Http().createHttpClientBuilder()).isNotNull();
+        } finally {
+            S3Http.becomeDefault(settings("", "", Map.of()));
+        }
+    }
+
     @Test
     void ignoringConfiguredEndpointsSparesTheFlag() throws IOException {
         use("ignore_configured_endpoint_urls = true");
