@@ -71,7 +71,7 @@ record Trait(String name, Extension extension, boolean needsNewGo) {
             name(MAIL, "bob@a.example.com"), name(MAIL, "alice@other.org"),
             name(URI, "spiffe://example.com/alice"), name(URI, "https://u@a_b.example.com:1/"),
             name(URI, "spiffe://other.org/alice"), name(URI, "https://10.0.0.1/"),
-            name(URI, "urn:user:alice"));
+            name(URI, "urn:user:alice"), name(URI, "spiffe://example.com/auth0|1"));
 
     /** For CAs. */
     static final List<Trait> LIMITS = Stream.concat(

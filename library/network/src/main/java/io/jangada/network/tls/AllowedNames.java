@@ -5,8 +5,8 @@ import static io.jangada.network.tls.PathRules.name;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1OctetString;
@@ -17,7 +17,6 @@ import org.bouncycastle.asn1.x509.GeneralSubtree;
 import org.bouncycastle.asn1.x509.NameConstraintValidatorException;
 import org.bouncycastle.asn1.x509.NameConstraints;
 import org.bouncycastle.asn1.x509.PKIXNameConstraintValidator;
-import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.jspecify.annotations.Nullable;
 
@@ -26,30 +25,40 @@ import org.jspecify.annotations.Nullable;
  * Bouncy Castle checks the other kinds. Only this class needs that library, which is optional. Immutable.
  */
 final class AllowedNames {
+    private static final Set<Integer> KINDS_OF_GO = Set.of(GeneralName.dNSName,
+            GeneralName.rfc822Name, GeneralName.uniformResourceIdentifier, GeneralName.iPAddress);
+
     private final List<GeneralSubtree> permitted;
     private final List<GeneralSubtree> excluded;
 
-    private AllowedNames(NameConstraints limits) {
+    private AllowedNames(X509Certificate authority) throws CertificateException {
+        NameConstraints limits = NameConstraints.getInstance(new JcaX509CertificateHolder(authority)
+                .getExtension(Extension.nameConstraints).getParsedValue());
         permitted = list(limits.getPermittedSubtrees());
         excluded = list(limits.getExcludedSubtrees());
+        if (bases().anyMatch(base -> base.getTagNo() == GeneralName.iPAddress
+                && !NameMatch.areAddresses(octets(base), 2))) {
+            throw new IllegalArgumentException("an IP range is not an address with a mask");
+        }
     }
 
     private static List<GeneralSubtree> list(GeneralSubtree @Nullable [] subtrees) {
         return subtrees == null ? List.of() : List.of(subtrees);
     }
 
-    /** Throws if a certificate {@code below} has a name that {@code authority} does not allow. A common name is no host name. */
-    static void check(X509Certificate authority, List<X509Certificate> below, boolean isTrusted)
+    /** Whether {@code authority}, which has passed {@link #check}, limits a kind of name that Go does not know, such as subjects. */
+    static boolean limitsOtherKinds(X509Certificate authority) throws CertificateException {
+        return new AllowedNames(authority).bases()
+                .anyMatch(base -> !KINDS_OF_GO.contains(base.getTagNo()));
+    }
+
+    /** Throws if a certificate {@code below} has an alternative name that {@code authority} does not allow. */
+    static void check(X509Certificate authority, List<X509Certificate> below)
             throws CertificateException {
         try {
-            Extension limits = new JcaX509CertificateHolder(authority)
-                    .getExtension(Extension.nameConstraints);
-            AllowedNames allowed = new AllowedNames(
-                    NameConstraints.getInstance(limits.getParsedValue()));
-            // Go ignores limits on subjects unless they are critical, and the JDK ignores all limits of a trusted authority.
-            boolean limitsSubjects = limits.isCritical() || !isTrusted;
+            AllowedNames allowed = new AllowedNames(authority);
             for (X509Certificate one : below) {
-                for (GeneralName name : names(new JcaX509CertificateHolder(one), limitsSubjects)) {
+                for (GeneralName name : names(one)) {
                     if (!allowed.allows(name)) {
                         throw new CertificateException(name(one)
                                 + " has a name that violates the name constraints in "
@@ -63,17 +72,13 @@ final class AllowedNames {
         }
     }
 
-    private static List<GeneralName> names(X509CertificateHolder certificate, boolean withSubject) {
-        List<GeneralName> names = new ArrayList<>();
-        Extension alternatives = certificate.getExtension(Extension.subjectAlternativeName);
-        if (alternatives != null) {
-            names.addAll(
-                    List.of(GeneralNames.getInstance(alternatives.getParsedValue()).getNames()));
-        }
-        if (withSubject && certificate.getSubject().size() > 0) {
-            names.add(new GeneralName(certificate.getSubject()));
-        }
-        return names;
+    private static List<GeneralName> names(X509Certificate certificate)
+            throws CertificateException {
+        Extension names = new JcaX509CertificateHolder(certificate)
+                .getExtension(Extension.subjectAlternativeName);
+        return names == null
+                ? List.of()
+                : List.of(GeneralNames.getInstance(names.getParsedValue()).getNames());
     }
 
     private boolean allows(GeneralName name) {
@@ -83,12 +88,14 @@ final class AllowedNames {
                     && allows(name, base -> NameMatch.isInDomain(text, text(base)))
                     && bases(excluded, name).noneMatch(base -> NameMatch.covers(text, text(base)));
             case GeneralName.rfc822Name -> NameMatch.isMailbox(text)
-                    && allows(name, base -> NameMatch.isMailboxIn(text, text(base)));
+                    ? allows(name, base -> NameMatch.isMailboxIn(text, text(base)))
+                    : NameMatch.isQuotedMailbox(text)
+                            && bases().noneMatch(base -> base.getTagNo() == name.getTagNo());
             case GeneralName.uniformResourceIdentifier -> NameMatch.domainOfUri(text)
                     .filter(host -> allows(name, base -> NameMatch.isInDomain(host, text(base))))
                     .isPresent();
-            case GeneralName.iPAddress ->
-                allows(name, base -> NameMatch.isInNetwork(octets(name), octets(base)));
+            case GeneralName.iPAddress -> NameMatch.areAddresses(octets(name), 1)
+                    && allows(name, base -> NameMatch.isInNetwork(octets(name), octets(base)));
             default -> allowsOtherKind(name);
         };
     }
@@ -114,6 +121,10 @@ final class AllowedNames {
 
     private static Stream<GeneralSubtree> ofKind(List<GeneralSubtree> subtrees, GeneralName name) {
         return subtrees.stream().filter(one -> one.getBase().getTagNo() == name.getTagNo());
+    }
+
+    private Stream<GeneralName> bases() {
+        return Stream.concat(permitted.stream(), excluded.stream()).map(GeneralSubtree::getBase);
     }
 
     private static Stream<GeneralName> bases(List<GeneralSubtree> subtrees, GeneralName name) {

@@ -32,14 +32,19 @@ final class AuthorityLimits {
             requireCheckable(authority);
         }
         if (has(authority, NAME_CONSTRAINTS) && hasBouncyCastle()) {
-            AllowedNames.check(authority, below, isTrusted);
+            AllowedNames.check(authority, below);
         }
     }
 
-    /** Whether {@code intermediate} has limits that only the JDK can check, in a whole path. */
-    static boolean needsWholePath(X509Certificate intermediate) {
-        return has(intermediate, POLICY_CONSTRAINTS) || has(intermediate, POLICY_MAPPINGS)
-                || (has(intermediate, NAME_CONSTRAINTS) && !hasBouncyCastle());
+    /** Whether {@code certificate} has limits on policies. Only the JDK can check them, in a whole path. */
+    static boolean limitsPolicies(X509Certificate certificate) {
+        return has(certificate, POLICY_CONSTRAINTS) || has(certificate, POLICY_MAPPINGS);
+    }
+
+    /** Whether {@code intermediate} has name constraints that only the JDK can check, in a whole path. */
+    static boolean hasUncheckedNames(X509Certificate intermediate) throws CertificateException {
+        return has(intermediate, NAME_CONSTRAINTS)
+                && (!hasBouncyCastle() || AllowedNames.limitsOtherKinds(intermediate));
     }
 
     /** Throws if the trusted {@code authority} has limits that need a library that is missing. */

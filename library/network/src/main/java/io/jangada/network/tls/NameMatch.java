@@ -2,15 +2,21 @@
 package io.jangada.network.tls;
 
 import io.netty.util.NetUtil;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Go's rules for whether a name lies within a name constraint (crypto/x509: constraints.go). Pure functions. */
 final class NameMatch {
+    /** An email address without quoting, which could hide that two addresses are equal. */
+    private static final Pattern PLAIN_MAILBOX = Pattern.compile("[\\w.!#$%&'*+/=?^`{|}~-]+@[^@]+");
+    /** {@code java.net.URI} would decode escapes in the host, and refuse paths that Go accepts. */
+    private static final Pattern URI = Pattern.compile(
+            "[a-zA-Z][a-zA-Z0-9+.-]*://(?:[\\w.~%!$&'()*+,;=:@-]*@)?([\\w.*-]+)(?::\\d*)?(?:[/?#].*)?");
+
     private NameMatch() {}
 
     /** Whether {@code name} has only visible ASCII characters, and no empty label. No constraint can judge any other name. */
@@ -36,11 +42,16 @@ final class NameMatch {
                         .equalsIgnoreCase(domain.substring(domain.indexOf('.')));
     }
 
-    /** Whether {@code name} is an email address without quoting, which could hide that two addresses are equal. */
+    /** Whether {@code name} is an email address that a constraint can judge. */
     static boolean isMailbox(String name) {
-        int at = name.indexOf('@');
-        return at > 0 && at == name.lastIndexOf('@') && isDomain(name.substring(0, at))
-                && isDomain(name.substring(at + 1)) && !name.contains("\"") && !name.contains("\\");
+        return PLAIN_MAILBOX.matcher(name).matches()
+                && Stream.of(name.split("@", 2)).allMatch(NameMatch::isDomain);
+    }
+
+    /** Whether {@code name} is an email address with a quoted local part. */
+    static boolean isQuotedMailbox(String name) {
+        return name.matches("\"[ !#-\\[\\]-~]*\"@[^@]+")
+                && isDomain(name.substring(name.lastIndexOf('@') + 1));
     }
 
     /** Whether {@code constraint} is the address {@code mailbox}, or a domain that has it. */
@@ -54,15 +65,13 @@ final class NameMatch {
 
     /** The host name in {@code uri}; empty if it has none, or an IP address. */
     static Optional<String> domainOfUri(String uri) {
-        try {
-            // URI.getHost refuses underscores.
-            return Optional.ofNullable(new URI(uri).getAuthority())
-                    .map(authority -> authority.replaceFirst("^.*@", "").replaceFirst(":\\d*$", ""))
-                    .filter(host -> isDomain(host) && !host.contains(":")
-                            && !NetUtil.isValidIpV4Address(host));
-        } catch (URISyntaxException malformed) {
-            return Optional.empty();
-        }
+        return Optional.of(URI.matcher(uri)).filter(Matcher::matches).map(parts -> parts.group(1))
+                .filter(host -> isDomain(host) && !NetUtil.isValidIpV4Address(host));
+    }
+
+    /** Whether {@code bytes} are as long as {@code count} IPv4 or IPv6 addresses. */
+    static boolean areAddresses(byte[] bytes, int count) {
+        return bytes.length == 4 * count || bytes.length == 16 * count;
     }
 
     /** Whether {@code address} is in {@code network}, which is an address of the same family, followed by a mask. */

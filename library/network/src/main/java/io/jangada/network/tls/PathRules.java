@@ -46,6 +46,7 @@ record PathRules(TrustedPaths.Role role, Instant now) {
     /** Throws if an issuer in {@code path} may not vouch for the certificates before it. */
     void check(List<X509Certificate> path) throws CertificateException {
         int last = path.size() - 1;
+        boolean needsWholePath = false;
         for (int i = 1; i <= last; i++) {
             X509Certificate issuer = path.get(i);
             requireInDate(issuer, now);
@@ -54,8 +55,10 @@ record PathRules(TrustedPaths.Role role, Instant now) {
             requireSafeSignature(path.get(i - 1));
             validate(path.subList(i - 1, i), issuer);
             AuthorityLimits.check(issuer, path.subList(0, i), i == last);
+            needsWholePath |= AuthorityLimits.limitsPolicies(path.get(i - 1))
+                    || (i < last && AuthorityLimits.hasUncheckedNames(issuer));
         }
-        if (path.subList(1, last).stream().anyMatch(AuthorityLimits::needsWholePath)) {
+        if (needsWholePath) {
             validate(path.subList(0, last), path.getLast());
         }
     }
@@ -84,7 +87,7 @@ record PathRules(TrustedPaths.Role role, Instant now) {
             parameters.setDate(Date.from(now));
             CertPathValidator.getInstance("PKIX").validate(
                     CertificateFactory.getInstance("X.509").generateCertPath(links), parameters);
-        } catch (GeneralSecurityException invalid) {
+        } catch (GeneralSecurityException | UnsupportedOperationException invalid) {
             throw new CertificateException("the JDK refuses the path from " + name(links.getFirst())
                     + " to " + name(issuer) + ": " + invalid.getMessage(), invalid);
         }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TrustedPaths {
     private static final String ANY_USE = "2.5.29.37.0";
-    /** The issuers to try for one certificate. An attacker may send many with the same names (Go: maxChainSignatureChecks). */
+    /** The intermediates to try for one certificate. An attacker may send many with the same names (Go: maxChainSignatureChecks). */
     private static final int LOOKS_MAX = 100;
 
     private final Map<X500Principal, List<X509Certificate>> authorities;
@@ -120,7 +120,7 @@ final class TrustedPaths {
         boolean completes(List<X509Certificate> path) {
             X500Principal issuer = path.getLast().getIssuerX500Principal();
             for (X509Certificate authority : authoritiesNamed(issuer)) {
-                if (lookCount++ < LOOKS_MAX && isValid(extended(path, authority))) {
+                if (isValid(extended(path, authority))) {
                     return true;
                 }
             }
