@@ -138,6 +138,9 @@ class PeerTlsIT {
         Program.Result updated = Program.here("--endpoints", endpoints(), "--command-timeout=60s",
                 "member", "update", id(member), "--peer-urls", member.peerUrl(scheme));
         assertThat(updated.exitCode()).as(updated.output()).isZero();
+        Cluster.await("the new URL at its member", 120,
+                () -> Program.here("--endpoints", member.urls.endpoint(), "member", "list").output()
+                        .contains(member.peerUrl(scheme)));
     }
 
     /* A leader needs a link in both directions to each follower that is to serve. */

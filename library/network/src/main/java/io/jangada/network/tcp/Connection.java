@@ -196,7 +196,7 @@ final class Connection extends ByteToMessageDecoder {
         int length = in.getInt(in.readerIndex());
         if (length >>> 16 == TLS_ALERT || length >>> 16 == TLS_HANDSHAKE) {
             throw new ProtocolException(
-                    "the other end speaks TLS, this member does not; enable peer TLS on all members or on none");
+                    "the other end speaks TLS, this member does not; check the schemes of the peer URLs");
         }
         if (length < Frame.HEAD_BYTES || length > frameBytesMax) {
             if (!hasReadFrame && HttpSniffer.isHttp(in)) {

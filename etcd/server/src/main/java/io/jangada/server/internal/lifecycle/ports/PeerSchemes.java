@@ -36,6 +36,8 @@ public final class PeerSchemes {
     private Map<Long, List<String>> warnedOf = Map.of();
     /** Null while the member connects as it listens. Written under the lock, read by any thread. */
     private volatile @Nullable Obeyed obeyed;
+    /** Whether the member uses TLS although it obeys only http URLs. Written under the lock, read by any thread. */
+    private volatile boolean isOverruled;
 
     private record Obeyed(Content content, Map<HostPort, Boolean> isTlsByAddress) {
         static Obeyed of(Content content) {
@@ -56,8 +58,22 @@ public final class PeerSchemes {
         this.listensWithTls = listensWithTls(config);
         this.file = file;
         this.fileWork = fileWork;
-        obeyed = file.load().filter(stored -> !hasChangedAtOnce(config, stored)).map(Obeyed::of)
-                .orElse(null);
+        Optional<Content> stored = file.load();
+        obeyed = stored.map(Obeyed::of).orElse(null);
+        // Up to 0.6.0, operators turned on TLS by restarting all members with other flags, and left the member list as it was.
+        isOverruled = config.listenPeerUrls().stream().allMatch(ServerUrl::isTls)
+                && stored.filter(PeerSchemes::isAllPlain).isPresent();
+        if (isOverruled) {
+            Loggers.SERVER
+                    .warn("this member listens only with TLS, but knows only http peer URLs, so it"
+                            + " connects to all peers with TLS hint=\"if you turn on TLS one member at a time, and"
+                            + " this member does not become ready, start it with its http URLs until its member"
+                            + " list shows its https URL\"");
+        }
+    }
+
+    private static boolean isAllPlain(Content content) {
+        return content.urls().stream().noneMatch(PeerUrlsFile::isTls);
     }
 
     /** Whether a peer port of {@code config} uses TLS. */
@@ -65,21 +81,10 @@ public final class PeerSchemes {
         return config.listenPeerUrls().stream().anyMatch(ServerUrl::isTls);
     }
 
-    /* Up to 0.6.0, operators turned TLS on or off by restarting all members with other flags. The member list then stays as it was. */
-    private boolean hasChangedAtOnce(ServerConfig config, Content stored) {
-        Stream<ServerUrl> flags = Stream
-                .concat(Stream.of(config.listenPeerUrls(), config.initialAdvertisePeerUrls()),
-                        config.initialCluster().values().stream())
-                .flatMap(List::stream);
-        return config.initialCluster().size() > 1
-                && flags.allMatch(url -> url.isTls() == listensWithTls)
-                && stored.urls().stream().allMatch(this::contradicts);
-    }
-
     /** Whether a connection to {@code address} uses TLS. For an address without a URL, it does if any URL or own port does. */
     public boolean isTls(HostPort address) {
         Obeyed now = obeyed;
-        if (now == null) {
+        if (now == null || isOverruled) {
             return listensWithTls;
         }
         return now.isTlsByAddress().getOrDefault(address,
@@ -98,6 +103,10 @@ public final class PeerSchemes {
     /** Records that the member has applied an entry of its own, so its member list is current. */
     public synchronized void caughtUp() {
         isCaughtUp = true;
+        if (isOverruled) { // The leader speaks TLS, so its URL is wrong.
+            obeyed = null;
+            isOverruled = false;
+        }
         reconsider();
     }
 
@@ -126,6 +135,7 @@ public final class PeerSchemes {
 
     private void obey(Content listed) {
         obeyed = Obeyed.of(listed);
+        isOverruled = isOverruled && isAllPlain(listed);
         fileWork.execute(this::save);
     }
 

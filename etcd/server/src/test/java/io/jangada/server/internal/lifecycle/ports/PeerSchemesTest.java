@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The member m1 of three. A pattern has one letter for each member: {@code s} for https or TLS, and {@code p} for plain text. */
 class PeerSchemesTest {
@@ -70,9 +71,22 @@ class PeerSchemesTest {
 
     @Test
     void memberThatRestartsWithTlsStillReachesItsPlainPeers() throws Exception {
+        caughtUp('p', "ppp").follow(list("spp"), 11);
+
+        assertThat(links(start('s', "ppp"))).isEqualTo("spp");
+    }
+
+    @Test
+    void ownUpdateThatIsStillInTheLogCountsOnceItIsApplied() throws Exception {
         caughtUp('p', "ppp");
 
-        assertThat(links(start('s', "ppp"))).isEqualTo("ppp");
+        PeerSchemes schemes = start('s', "");
+        schemes.follow(list("ppp"), 10);
+        assertThat(links(schemes)).isEqualTo("sss");
+
+        schemes.follow(list("spp"), 11);
+        schemes.caughtUp();
+        assertThat(links(schemes)).isEqualTo("spp");
     }
 
     @Test
@@ -89,17 +103,29 @@ class PeerSchemesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"p, ppp, s, sss", "s, sss, p, ppp"})
-    void flagsThatChangeAllMembersAtOnceOverruleTheList(char before, String stored, char after,
-            String flags) throws Exception {
-        caughtUp(before, stored);
+    @ValueSource(strings = {"", "s", "sss", "ppp"})
+    void flagsTurnTlsOnForAllMembersAtOnce(String initialCluster) throws Exception {
+        caughtUp('p', "ppp");
 
-        PeerSchemes schemes = start(after, flags);
-        schemes.follow(list(stored), 10);
-        assertThat(links(schemes)).isEqualTo(flags);
+        PeerSchemes schemes = start('s', initialCluster);
+        schemes.follow(list("ppp"), 10);
+        assertThat(links(schemes)).isEqualTo("sss");
+        schemes.caughtUp();
+        schemes.follow(list("spp"), 11);
+
+        assertThat(links(schemes)).isEqualTo("sss");
+        assertThat(links(start('s', initialCluster))).isEqualTo("sss");
+    }
+
+    @Test
+    void outdatedFlagsNeverTurnTlsOff() throws Exception {
+        caughtUp('p', "ppp").follow(list("sss"), 11);
+
+        PeerSchemes schemes = start('p', "ppp");
+        schemes.follow(list("sss"), 11);
         schemes.caughtUp();
 
-        assertThat(links(start(after, ""))).isEqualTo(flags);
+        assertThat(links(schemes)).isEqualTo("sss");
     }
 
     @Test
