@@ -15,7 +15,7 @@ final class NameMatch {
     private static final Pattern PLAIN_MAILBOX = Pattern.compile("[\\w.!#$%&'*+/=?^`{|}~-]+@[^@]+");
     /** {@code java.net.URI} would decode escapes in the host, and refuse paths that Go accepts. */
     private static final Pattern URI = Pattern.compile(
-            "[a-zA-Z][a-zA-Z0-9+.-]*://(?:[\\w.~%!$&'()*+,;=:@-]*@)?([\\w.*-]+)(?::\\d*)?(?:[/?#].*)?");
+            "(?:[a-zA-Z][a-zA-Z0-9+.-]*:)?//(?:[\\w.~%!$&'()*+,;=:@-]*@)?([\\w.*-]+)(?::\\d*)?(?:[/?#].*)?");
 
     private NameMatch() {}
 

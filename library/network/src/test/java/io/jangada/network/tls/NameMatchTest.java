@@ -19,6 +19,7 @@ class NameMatchTest {
             https://example.com./ ''
             https://10.0.0.1/ ''
             https://[::1]/ ''
+            //example.com/a example.com
             urn:example.com ''
             """)
     void uriHasOnlyTheHostThatItSpellsOut(String uri, String host) {

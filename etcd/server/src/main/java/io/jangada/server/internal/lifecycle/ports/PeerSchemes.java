@@ -143,12 +143,14 @@ public final class PeerSchemes {
         if (urls.stream().noneMatch(this::contradicts)) {
             return;
         }
+        String mode = listensWithTls ? "with TLS" : "without TLS";
         Loggers.SERVER.warn(
-                "a peer URL has another scheme than this member uses member={} peer-urls={} hint=\"this member"
-                        + " connects to all peers {} TLS until all URLs agree. If that member listens {} TLS too,"
-                        + " correct its URLs with etcdctl member update, before you add or replace a member\"",
+                "a peer URL has another scheme than this member uses member={} peer-urls={} hint=\"{}\"",
                 Long.toHexString(member), String.join(",", urls),
-                listensWithTls ? "with" : "without", listensWithTls ? "with" : "without");
+                "this member connects to all peers " + mode
+                        + " until all URLs agree. If that member listens "
+                        + mode
+                        + " too, correct its URLs with etcdctl member update, before you add or replace a member");
     }
 
     /* After a failure, the next start takes the URLs from the state again. */
