@@ -27,7 +27,7 @@ user_has() {
 drop_user_option() {
   local name LC_ALL=C word="^(.*[[:space:]])?[\"']?$1=[^[:space:]]*(.*)$"
   for name in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS JANGADA_JAVA_OPTS _JAVA_OPTIONS; do
-    while [[ ${!name:-} =~ $word ]]; do printf -v "$name" %s "${BASH_REMATCH[1]}${BASH_REMATCH[2]}"; done
+    while [[ ${!name:-} =~ $word ]]; do export "$name=${BASH_REMATCH[1]}${BASH_REMATCH[2]}"; done
   done
 }
 
