@@ -86,7 +86,9 @@ public final class ClusterVersion {
         ConfState conf = member.status().confState();
         int[] versions;
         try (ReadView view = member.store().view()) {
-            versions = Stream.of(conf.voters(), conf.learners(), conf.votersOutgoing())
+            // Just after a snapshot, the status may still have an earlier configuration.
+            List<Long> stored = Members.all(view).stream().map(Member::getID).toList();
+            versions = Stream.of(conf.voters(), conf.learners(), conf.votersOutgoing(), stored)
                     .flatMap(List::stream)
                     .filter(id -> awaitsFounders || versionOf.applyAsInt(id) > 0
                             || Members.find(view, id).map(ClusterVersion::hasServed).orElse(true))

@@ -3,10 +3,20 @@ package io.jangada.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.membership.Attributes;
+import io.jangada.api.membership.Member;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.AppliedState;
 import io.jangada.server.VirtualPair;
+import io.jangada.server.apply.Applier;
+import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.member.LocalMember;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongToIntFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests two members in virtual time, one of which may run an earlier version. */
 class ClusterVersionTest {
@@ -25,6 +35,26 @@ class ClusterVersionTest {
     void newerMemberReplacesALeaderOfAnEarlierVersion() {
         look(member -> 1);
         assertThat(pair.loops().runUntil(() -> pair.follower().status().isLeader(), LONG)).isTrue();
+    }
+
+    /* Seed 62363: a member that had just got a snapshot raised the version, although a member in that snapshot was older. */
+    @ParameterizedTest
+    @CsvSource({"0, false", Applier.VERSION + ", true"})
+    void memberThatOnlyTheStateListsHoldsTheVersionBack(int itsVersion, boolean isRaised) {
+        LocalMember member = pair.follower();
+        Member added = Member.newBuilder().setID(3)
+                .setMemberAttributes(Attributes.newBuilder().addClientUrls("http://m3:1")).build();
+        new Applier(member.store(), List.of(added), new ApplyObserver() {})
+                .initialize(new AppliedState(new EntryId(1, 1), member.status().confState()));
+        pair.loops().runFor(LONG);
+        long applied = member.status().applied();
+
+        ClusterVersion
+                .of(pair.leader(), Applier.VERSION, id -> id == 3 ? itsVersion : Applier.VERSION)
+                .start();
+        pair.loops().runFor(LONG);
+
+        assertThat(member.status().applied() > applied).isEqualTo(isRaised);
     }
 
     @Test
