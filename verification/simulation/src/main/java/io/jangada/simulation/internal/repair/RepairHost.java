@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One member ID of a {@link RepairRun}: its configuration, its machines, and the supervisor of its program. */
@@ -199,7 +200,9 @@ final class RepairHost {
         if (cause instanceof LeftBehindException
                 && machine.leftBehindCounts.merge(group.number, 1, Integer::sum) > restartsMax) {
             machine.destroy(group);
-            configure(group, GroupStart.JOIN, group.voters);
+            // A host that is still joining is no voter yet.
+            configure(group, GroupStart.JOIN,
+                    Stream.concat(group.voters.stream(), Stream.of(id)).distinct().toList());
         } else {
             machine.crash();
         }
