@@ -31,4 +31,5 @@ module io.jangada.network {
     exports io.jangada.network.files.internal;
     exports io.jangada.network.internal;
     exports io.jangada.network.pem.internal;
+    exports io.jangada.network.tcp.internal;
 }

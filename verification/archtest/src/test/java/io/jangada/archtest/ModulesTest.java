@@ -31,7 +31,8 @@ class ModulesTest {
     /** The server may be on the class path, so every program sees these. */
     private static final Set<String> FOR_THE_SERVER = Set.of("io.jangada.wal.internal",
             "io.jangada.network.internal", "io.jangada.network.files.internal",
-            "io.jangada.network.pem.internal", "io.jangada.raftnode.internal",
+            "io.jangada.network.pem.internal", "io.jangada.network.tcp.internal",
+            "io.jangada.raftnode.internal",
             "io.jangada.raftnode.status.internal", "io.jangada.raftnode.trace.internal",
             "io.jangada.raftnode.wire.internal", "io.jangada.mvcc.internal");
 

@@ -3,8 +3,8 @@ package io.jangada.network.tcp;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.internal.ChannelTimers;
-import io.jangada.network.internal.PeerHooks;
 import io.jangada.network.internal.SocketFailure;
+import io.jangada.network.tcp.internal.PeerHooks;
 import io.jangada.raft.model.Bytes;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

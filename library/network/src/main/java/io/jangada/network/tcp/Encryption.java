@@ -2,7 +2,7 @@
 package io.jangada.network.tcp;
 
 import io.jangada.network.HostPort;
-import io.jangada.network.internal.PeerEncryption;
+import io.jangada.network.tcp.internal.PeerEncryption;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
 import io.netty.channel.Channel;

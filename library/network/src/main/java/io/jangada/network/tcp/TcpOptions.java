@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tcp;
 
-import io.jangada.network.internal.PeerHooks;
+import io.jangada.network.tcp.internal.PeerHooks;
 import io.jangada.network.tls.TlsContexts;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.network.internal;
+package io.jangada.network.tcp.internal;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.tls.TlsContexts;

@@ -2,13 +2,13 @@
 package io.jangada.server.internal.lifecycle.ports;
 
 import io.jangada.network.HostPort;
-import io.jangada.network.internal.PeerEncryption;
-import io.jangada.network.internal.PeerHooks;
 import io.jangada.network.tcp.Admission;
 import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tcp.TcpOptions;
 import io.jangada.network.tcp.TcpRuntime;
+import io.jangada.network.tcp.internal.PeerEncryption;
+import io.jangada.network.tcp.internal.PeerHooks;
 import io.jangada.raft.model.Bytes;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import java.util.Optional;

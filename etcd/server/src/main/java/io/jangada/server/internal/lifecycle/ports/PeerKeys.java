@@ -2,7 +2,7 @@
 package io.jangada.server.internal.lifecycle.ports;
 
 import io.jangada.network.HostPort;
-import io.jangada.network.internal.PeerEncryption;
+import io.jangada.network.tcp.internal.PeerEncryption;
 import io.jangada.network.tls.TlsClient;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.config.ServerConfig;

@@ -2,9 +2,9 @@
 package io.jangada.server.internal.lifecycle.ports;
 
 import io.jangada.network.internal.LoggedReasons;
-import io.jangada.network.internal.PeerEncryption;
-import io.jangada.network.internal.PeerHooks;
 import io.jangada.network.tcp.Admission;
+import io.jangada.network.tcp.internal.PeerEncryption;
+import io.jangada.network.tcp.internal.PeerHooks;
 import io.jangada.raft.model.Bytes;
 import io.jangada.server.internal.shared.text.ScriptMessages;
 import io.jangada.server.member.LocalMember;

@@ -154,6 +154,7 @@ class PeerSchemesTest {
     @Test
     void damagedFileNeverCountsAsAbsent() throws Exception {
         caughtUp('p', "ppp").follow(list("pss"), 11);
+        byte[] ofAnotherMember = Files.readAllBytes(directory.resolve("peer-urls"));
         Files.writeString(directory.resolve("peer-urls"), "x");
         assertThat(links(start('p', ""))).isEqualTo("pss");
 
@@ -162,6 +163,13 @@ class PeerSchemesTest {
 
         assertThatThrownBy(() -> start('p', "")).isInstanceOf(StartException.class)
                 .hasMessageContaining("peer-urls is damaged");
+
+        Files.write(directory.resolve("peer-urls"), ofAnotherMember);
+        assertThat(links(start('p', ""))).isEqualTo("pss");
+
+        Files.delete(directory.resolve("peer-urls"));
+        Files.delete(directory.resolve("peer-urls.copy"));
+        assertThat(links(caughtUp('p', "ppp"))).isEqualTo("ppp");
     }
 
     private PeerSchemes caughtUp(char listens, String stored) throws Exception {
