@@ -152,6 +152,10 @@ final class FileHome implements MemberHome {
 
     @Override
     public void close() throws IOException {
+        PeerSchemes open = schemes;
+        if (open != null) {
+            open.close();
+        }
         data.close();
     }
 

@@ -38,6 +38,9 @@ public final class PeerSchemes {
     private volatile @Nullable Obeyed obeyed;
     /** Whether the member uses TLS although it obeys only http URLs. Written under the lock, read by any thread. */
     private volatile boolean isOverruled;
+    /** What the file has, and whether it may still be written. The file's lock guards both. */
+    private @Nullable Content stored;
+    private boolean isClosed;
 
     private record Obeyed(Content content, Map<HostPort, Boolean> isTlsByAddress) {
         static Obeyed of(Content content) {
@@ -58,11 +61,11 @@ public final class PeerSchemes {
         this.listensWithTls = listensWithTls(config);
         this.file = file;
         this.fileWork = fileWork;
-        Optional<Content> stored = file.load();
-        obeyed = stored.map(Obeyed::of).orElse(null);
+        stored = file.load().orElse(null);
+        obeyed = stored == null ? null : Obeyed.of(stored);
         // Up to 0.6.0, operators turned on TLS by restarting all members with other flags, and left the member list as it was.
         isOverruled = config.listenPeerUrls().stream().allMatch(ServerUrl::isTls)
-                && stored.filter(PeerSchemes::isAllPlain).isPresent();
+                && stored != null && isAllPlain(stored);
         if (isOverruled) {
             Loggers.SERVER
                     .warn("this member listens only with TLS, but knows only http peer URLs, so it"
@@ -108,6 +111,14 @@ public final class PeerSchemes {
             isOverruled = false;
         }
         reconsider();
+    }
+
+    /** Writes a change that still waits for its turn, and no later one. Call it before the directory is unlocked. Blocks. */
+    public void close() {
+        synchronized (file) {
+            save();
+            isClosed = true;
+        }
     }
 
     private void reconsider() {
@@ -156,8 +167,13 @@ public final class PeerSchemes {
     /* After a failure, the next start takes the URLs from the state again. */
     private void save() {
         synchronized (file) {
+            Optional<Content> current = Optional.ofNullable(obeyed).map(Obeyed::content);
+            if (isClosed || current.equals(Optional.ofNullable(stored))) {
+                return;
+            }
             try {
-                file.store(Optional.ofNullable(obeyed).map(Obeyed::content));
+                file.store(current);
+                stored = current.orElse(null);
             } catch (IOException failed) {
                 Loggers.SERVER.warn(
                         "cannot write member/peer-urls hint=\"check the disk, and restart"

@@ -15,6 +15,7 @@ import io.jangada.server.internal.lifecycle.directory.PeerUrlsFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -87,6 +88,22 @@ class PeerSchemesTest {
         schemes.follow(list("spp"), 11);
         schemes.caughtUp();
         assertThat(links(schemes)).isEqualTo("spp");
+    }
+
+    @Test
+    void stopWritesTheLastListAndNothingLater() throws Exception {
+        List<Runnable> waiting = new ArrayList<>();
+        PeerSchemes schemes = new PeerSchemes(config('p', ""), new PeerUrlsFile(directory),
+                waiting::add);
+        schemes.follow(list("ppp"), 10);
+        schemes.caughtUp();
+        schemes.follow(list("spp"), 11);
+
+        schemes.close();
+        schemes.follow(list("ssp"), 12);
+        waiting.forEach(Runnable::run);
+
+        assertThat(links(start('s', ""))).isEqualTo("spp");
     }
 
     @Test
