@@ -2,7 +2,6 @@
 package io.jangada.remote.internal.destination.s3;
 
 import io.jangada.remote.internal.output.CommandFailure;
-import java.io.File;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -115,11 +114,7 @@ public record S3Settings(String endpoint, String region, String caFile, String a
     Optional<Value> configuredCaFile() {
         return variable("AWS_CA_BUNDLE").map(this::inHome)
                 .or(() -> AwsProfile.setting("ca_bundle").map(this::inHome)
-                        .filter(file -> !isPlain() || isReadable(new File(file.text()))));
-    }
-
-    private static boolean isReadable(File file) {
-        return file.isFile() && file.canRead();
+                        .filter(file -> !isPlain() || S3Trust.canRead(file)));
     }
 
     private boolean isPlain() {

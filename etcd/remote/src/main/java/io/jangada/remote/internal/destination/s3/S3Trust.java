@@ -1,9 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.destination.s3;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.google.common.collect.Iterables;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.server.internal.shared.text.FileErrors;
+import java.io.ByteArrayInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +16,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -21,6 +25,10 @@ import javax.net.ssl.X509TrustManager;
 
 /** Chooses the CAs for the store, and for the sources of credentials. */
 final class S3Trust {
+    /** The AWS CLI skips the keys in a bundle, but the JDK would refuse the file. */
+    private static final Pattern KEY = Pattern
+            .compile("(?s)-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?-----END \\1-----\\R?");
+
     private S3Trust() {}
 
     /** Empty if the JDK's CAs apply. */
@@ -45,10 +53,21 @@ final class S3Trust {
         }
     }
 
+    /** Whether {@code file} exists, and has certificates. */
+    static boolean canRead(S3Settings.Value file) {
+        try {
+            return !read(file).isEmpty();
+        } catch (CommandFailure ignored) {
+            return false;
+        }
+    }
+
     private static List<Certificate> read(S3Settings.Value file) {
         try (InputStream in = new FileInputStream(file.text())) {
-            List<Certificate> all = List
-                    .copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
+            byte[] withoutKeys = KEY.matcher(new String(in.readAllBytes(), ISO_8859_1))
+                    .replaceAll("").getBytes(ISO_8859_1);
+            List<Certificate> all = List.copyOf(CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(withoutKeys)));
             if (all.isEmpty()) {
                 throw file.refused("but that file is empty");
             }

@@ -4,11 +4,18 @@ package io.jangada.remote.internal.destination.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.network.pem.internal.PemBlock;
 import io.jangada.remote.internal.output.CommandFailure;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,7 +78,7 @@ class AwsProfileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"no-such-file", "."})
+    @CsvSource({"no-such-file", ".", "pom.xml"})
     void credentialsForAStoreWithoutTlsNeedNoBundleEither(String bundle) throws IOException {
         use("ca_bundle = " + bundle);
         try {
@@ -81,6 +88,23 @@ class AwsProfileTest {
         } finally {
             S3Http.becomeDefault(settings("", "", Map.of()));
         }
+    }
+
+    @Test
+    void bundleMayHoldAKey() throws Exception {
+        TrustManagerFactory jdk = TrustManagerFactory.getInstance("PKIX");
+        jdk.init((KeyStore) null);
+        X509Certificate authority = issuers(jdk.getTrustManagers())[0];
+        use("ca_bundle = " + Files.writeString(folder.resolve("both.pem"),
+                PemBlock.text(PemBlock.PRIVATE_KEY, new byte[32])
+                        + PemBlock.text(PemBlock.CERTIFICATE, authority.getEncoded())));
+
+        assertThat(issuers(S3Trust.forStore(settings("", "", Map.of())).orElseThrow()))
+                .containsExactly(authority);
+    }
+
+    private static X509Certificate[] issuers(TrustManager[] managers) {
+        return ((X509TrustManager) managers[0]).getAcceptedIssuers();
     }
 
     @Test
