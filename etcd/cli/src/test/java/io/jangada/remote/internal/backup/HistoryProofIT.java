@@ -98,6 +98,27 @@ class HistoryProofIT extends BackupScenario {
     }
 
     @Test
+    void rolledBackClusterWithEqualKeysDiffersInItsLastEvents() throws IOException {
+        source.put("kept");
+        ModelledSource.Disk older = source.copyDisk();
+        lockAndUnlock("lock-a");
+        backUp();
+        source.startOn(older);
+        source.restart();
+        source.restart();
+        lockAndUnlock("lock-b");
+
+        assertThat(doubt(member.side())).contains(Doubt.OTHER_KEYS);
+        source.put("after");
+        assertThat(backUp().getChain()).as("%s", site).isEqualTo(2);
+    }
+
+    private void lockAndUnlock(String key) {
+        source.put(key);
+        source.txn(List.of(key), List.of(), 0);
+    }
+
+    @Test
     void equalKeysWithOlderOrOtherUsersAreRefused() throws IOException {
         source.addOrDeleteUser("one");
         backUp();

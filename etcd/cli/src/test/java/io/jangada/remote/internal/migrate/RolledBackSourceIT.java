@@ -3,6 +3,9 @@ package io.jangada.remote.internal.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.jangada.api.etcd.DeleteRangeRequest;
+import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,6 +44,23 @@ class RolledBackSourceIT extends TwoClusters {
                     .contains("different events up to revision 3");
         }
         assertThat(jangada.keys().getKvsList()).isEqualTo(before);
+    }
+
+    /* A compaction keeps the hashes from being compared. */
+    @Test
+    void newFollowerRefusesOtherEventsDespiteEqualKeys() throws IOException {
+        delete("undone");
+        caughtUp(command("follow", etcd).start()).close();
+        etcd.startOn(olderDisk);
+        etcd.compact(etcd.put("other", ""));
+        delete("other");
+
+        assertThat(command("follow", etcd).start().fails()).contains("different events");
+    }
+
+    private void delete(String key) {
+        KVGrpc.newBlockingStub(etcd.asRoot()).deleteRange(
+                DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
     }
 
     @Test

@@ -33,8 +33,8 @@ import java.util.function.UnaryOperator;
  * Decides whether a chain is the past of a running cluster. For the thread that owns the {@link Side}.
  *
  * <p>Only the content proves that. If a member has run since the chain's end, the short comparison of the {@link Tail} is enough. Otherwise
- * the cluster must have the chain's {@linkplain Identities identity}, and the keys and users of its end. That full comparison reads as much
- * as a restore, but needs no preparation that a crash could prevent. A recorded HashKV would not do: each compaction changes it.
+ * the cluster must also have the chain's {@linkplain Identities identity}, and the keys and users of its end. That full comparison reads as
+ * much as a restore, but needs no preparation that a crash could prevent. A recorded HashKV would not do: each compaction changes it.
  *
  * <p>Leases are not compared, because they change without a revision. The first round on each connection records them all.
  */
@@ -45,7 +45,7 @@ public final class HistoryProof {
     private final ComparisonRetries retries;
 
     private interface Proof {
-        Optional<Doubt> doubt(BackupHeader last) throws IOException;
+        Optional<Doubt> doubt(BackupHeader last, Tail.Match match) throws IOException;
     }
 
     /** A proof holds only for the connection that {@code cluster} has at that time. */
@@ -63,14 +63,10 @@ public final class HistoryProof {
 
     /** Empty if the cluster's next revisions belong to {@code chain}, or if a member has run since, and the chain's end is compacted. */
     public Optional<Doubt> doubtToAppend(Chain chain) throws IOException {
-        return doubt(chain, Identities::doubt, last -> {
-            Tail.Match match = compareTail(last);
+        return doubt(chain, Identities::doubt, (last, match) -> {
             // A snapshot can be ahead of the segments, and so of their tail.
             boolean isProved = match == Tail.Match.EQUAL
                     && Witness.endRevision(chain).orElse(0L) <= last.getRevision();
-            if (match == Tail.Match.DIFFERENT) {
-                return Optional.of(Doubt.OTHER_KEYS);
-            }
             return isProved || cluster.compactRevision() > last.getRevision()
                     ? Optional.empty()
                     : compare(chain);
@@ -79,21 +75,16 @@ public final class HistoryProof {
 
     /** Empty if {@code chain} is the cluster's past. The endpoints may differ from the backup's, and the user need not be root. */
     public Optional<Doubt> doubtAsPast(Chain chain) throws IOException {
-        return doubt(chain, Identities::doubtAtAnyEndpoint,
-                last -> compareTail(last) == Tail.Match.DIFFERENT
-                        ? Optional.of(Doubt.OTHER_KEYS)
-                        : Optional.empty());
+        return doubt(chain, Identities::doubtAtAnyEndpoint, (last, match) -> Optional.empty());
     }
 
     /** The short comparison with {@code last}, which reads nothing from DEST. Its result is unknown if only a full one can decide. */
     public Tail.Match compareTail(BackupHeader last) {
-        if (!cluster.hasRunSince(last.getRunsList())) {
-            return Tail.Match.UNKNOWN;
-        }
         Tail.Match match = Tail.of(last).compareWith(cluster);
-        return match == Tail.Match.EQUAL && Identities.hasFallenSince(last, cluster)
-                ? Tail.Match.UNKNOWN
-                : match;
+        return match == Tail.Match.EQUAL && (!cluster.hasRunSince(last.getRunsList())
+                || Identities.hasFallenSince(last, cluster))
+                        ? Tail.Match.UNKNOWN
+                        : match;
     }
 
     private Optional<Doubt> doubt(Chain chain,
@@ -108,8 +99,13 @@ public final class HistoryProof {
             if (doubt.isPresent()) {
                 return doubt;
             }
+            // The full comparison cannot replace this one: it misses the keys that were deleted again, such as locks.
+            Tail.Match match = compareTail(last.get());
+            if (match == Tail.Match.DIFFERENT) {
+                return Optional.of(Doubt.OTHER_KEYS);
+            }
             return cluster.hasRunSince(last.get().getRunsList())
-                    ? duringRun.doubt(last.get())
+                    ? duringRun.doubt(last.get(), match)
                     : compare(chain);
         } catch (StatusRuntimeException failed) {
             if (failed.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {

@@ -185,16 +185,15 @@ public record Tail(long revision, List<BackupEvent> events) {
             if (after.isEmpty()) {
                 return Match.UNKNOWN;
             }
-            List<KeyValue> found = after.get().getKvsList();
             if (event.hasFingerprint()) {
-                return matchIf(found.stream()
+                return matchIf(after.get().getKvsList().stream()
                         .anyMatch(put -> put.getModRevision() == event.getRevision()
                                 && fingerprint(put) == event.getFingerprint()));
             }
             // A key is also absent from a history that never had it.
-            return found.isEmpty()
+            return after.get().getCount() == 0
                     ? read(event, event.getRevision() - 1)
-                            .map(before -> matchIf(before.getKvsCount() > 0)).orElse(Match.UNKNOWN)
+                            .map(before -> matchIf(before.getCount() > 0)).orElse(Match.UNKNOWN)
                     : Match.DIFFERENT;
         }
 
@@ -211,7 +210,7 @@ public record Tail(long revision, List<BackupEvent> events) {
 
         private Future<RangeResponse> send(BackupEvent event, long at) {
             return reads.computeIfAbsent(RangeRequest.newBuilder().setKey(event.getKey())
-                    .setRevision(at).setKeysOnly(!event.hasFingerprint()).build(), keys::range);
+                    .setRevision(at).setCountOnly(!event.hasFingerprint()).build(), keys::range);
         }
     }
 }

@@ -66,6 +66,7 @@ final class ScriptedMember implements AutoCloseable {
                         } else if (read.isOk() || request.getSerializable()) {
                             keyReadCount.addAndGet(request.getCountOnly() ? 0 : 1);
                             out.onNext(RangeResponse.newBuilder().addAllKvs(keys)
+                                    .setCount(keys.size())
                                     .setHeader(ResponseHeader.newBuilder().setRevision(revision))
                                     .build());
                             out.onCompleted();
