@@ -163,17 +163,18 @@ user_size() {
 
 # Succeeds if $1 is a size as the JVM writes it, and sets kib.
 parse_size() {
-  local size='^([0-9]{1,18}|0[xX][0-9a-fA-F]{1,15})([kKmMgGtT]?)$' number
+  local size='^([0-9]{1,18}|0[xX][0-9a-fA-F]{1,15})([kKmMgGtT]?)$' number unit
   [[ $1 =~ $size ]] || return 1
   number=${BASH_REMATCH[1]}
   [[ $number == 0[xX]* ]] || number=10#$number
   case "${BASH_REMATCH[2]}" in
-    "") kib=$((number / 1024)) ;;
-    [kK]) kib=$((number)) ;;
-    [mM]) kib=$((number * MIB)) ;;
-    [gG]) kib=$((number * GIB)) ;;
-    *) kib=$((number * 1024 * GIB)) ;;
+    "") number=$((number / 1024)) unit=1 ;;
+    [kK]) unit=1 ;;
+    [mM]) unit=$MIB ;;
+    [gG]) unit=$GIB ;;
+    *) unit=$((1024 * GIB)) ;;
   esac
+  [ $((number)) -le $((2 ** 50 / unit)) ] && kib=$((number * unit)) # The bytes of a larger size could overflow.
 }
 
 # Sets available to the memory that the process may use, and is_own to whether it is meant for this process alone.

@@ -152,7 +152,7 @@ class LauncherMemoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"8", "63m", "1.5g", "8GB", "-1g", "i"})
+    @ValueSource(strings = {"8", "63m", "1.5g", "8GB", "-1g", "i", "9999999999t"})
     void malformedOrTinyBudgetIsRefused(String size) {
         Program.Result result = launcher.with("JANGADA_MEMORY", size).run("etcd");
 
