@@ -5,6 +5,7 @@ import static io.jangada.network.tls.PathRules.name;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -30,10 +31,14 @@ final class AllowedNames {
 
     private final List<GeneralSubtree> permitted;
     private final List<GeneralSubtree> excluded;
+    /** Go ignores limits on subjects, but refuses the authority if they are critical. The JDK ignores those of a trusted authority. */
+    private final boolean limitsSubjects;
 
     private AllowedNames(X509Certificate authority) throws CertificateException {
-        NameConstraints limits = NameConstraints.getInstance(new JcaX509CertificateHolder(authority)
-                .getExtension(Extension.nameConstraints).getParsedValue());
+        Extension extension = new JcaX509CertificateHolder(authority)
+                .getExtension(Extension.nameConstraints);
+        NameConstraints limits = NameConstraints.getInstance(extension.getParsedValue());
+        limitsSubjects = extension.isCritical();
         permitted = list(limits.getPermittedSubtrees());
         excluded = list(limits.getExcludedSubtrees());
         if (bases().anyMatch(base -> base.getTagNo() == GeneralName.iPAddress
@@ -52,13 +57,13 @@ final class AllowedNames {
                 .anyMatch(base -> !KINDS_OF_GO.contains(base.getTagNo()));
     }
 
-    /** Throws if a certificate {@code below} has an alternative name that {@code authority} does not allow. */
+    /** Throws if a certificate {@code below} has a name that {@code authority} does not allow. */
     static void check(X509Certificate authority, List<X509Certificate> below)
             throws CertificateException {
         try {
             AllowedNames allowed = new AllowedNames(authority);
             for (X509Certificate one : below) {
-                for (GeneralName name : names(one)) {
+                for (GeneralName name : allowed.limitedNames(one)) {
                     if (!allowed.allows(name)) {
                         throw new CertificateException(name(one)
                                 + " has a name that violates the name constraints in "
@@ -72,13 +77,18 @@ final class AllowedNames {
         }
     }
 
-    private static List<GeneralName> names(X509Certificate certificate)
+    private List<GeneralName> limitedNames(X509Certificate certificate)
             throws CertificateException {
-        Extension names = new JcaX509CertificateHolder(certificate)
-                .getExtension(Extension.subjectAlternativeName);
-        return names == null
-                ? List.of()
-                : List.of(GeneralNames.getInstance(names.getParsedValue()).getNames());
+        JcaX509CertificateHolder parsed = new JcaX509CertificateHolder(certificate);
+        Extension others = parsed.getExtension(Extension.subjectAlternativeName);
+        List<GeneralName> names = new ArrayList<>();
+        if (others != null) {
+            names.addAll(List.of(GeneralNames.getInstance(others.getParsedValue()).getNames()));
+        }
+        if (limitsSubjects && parsed.getSubject().size() > 0) {
+            names.add(new GeneralName(parsed.getSubject()));
+        }
+        return names;
     }
 
     private boolean allows(GeneralName name) {

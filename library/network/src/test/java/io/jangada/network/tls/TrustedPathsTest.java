@@ -95,6 +95,27 @@ class TrustedPathsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"alice, true, true", "bob, true, false", "bob, false, true"})
+    void trustedAuthorityLimitsSubjectsIfThatIsCritical(String user, boolean isCritical,
+            boolean isAccepted, @TempDir Path directory) throws Exception {
+        TestAuthority root = new TestAuthority(directory, "root");
+        KeyPair key = TestAuthority.pair("EC", "secp256r1");
+        GeneralSubtree[] permitted = {
+            new GeneralSubtree(new GeneralName(GeneralName.directoryName, "CN=alice"))};
+        TestAuthority team = root.below("team", Wish.of(key)
+                .with(Wish.extension(Extension.basicConstraints, new BasicConstraints(true)))
+                .with(new Extension(Extension.nameConstraints, isCritical,
+                        new NameConstraints(permitted, null).getEncoded())));
+        List<X509Certificate> chain = certificates(team, user, Wish.of(key));
+        TrustedPaths paths = new TrustedPaths(List.of(chain.getLast()), InstantSource.system());
+
+        Throwable refusal = catchThrowable(() -> paths
+                .check(new X509Certificate[]{chain.getFirst()}, TrustedPaths.Role.CLIENT));
+
+        assertThat(refusal == null).as("%s", refusal).isEqualTo(isAccepted);
+    }
+
     private static void check(ClassLoader classes, List<X509Certificate> path) throws Exception {
         Class<?> rules = classes.loadClass(PathRules.class.getName());
         Class<?> role = classes.loadClass(TrustedPaths.Role.class.getName());
