@@ -6,6 +6,7 @@ import io.jangada.server.error.EtcdError;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * etcd's rules for membership changes, with its errors (etcd: AddMember, RemoveMember, PromoteMember, IsReadyToAddVotingMember and similar
@@ -28,7 +29,7 @@ record ClusterRules(boolean isStrict, int learnersMax) {
                     : refusal(named.get(), members, connected);
             case ClusterChange.Update update -> named.isEmpty()
                     ? Optional.of(EtcdError.MEMBER_NOT_FOUND)
-                    : uniqueUrls(update.peerUrls(), update.id(), members);
+                    : uniqueAddresses(update, members);
             case ClusterChange.Promote promote -> named.isEmpty()
                     ? Optional.of(EtcdError.MEMBER_NOT_FOUND)
                     : promotion(named.get(), members);
@@ -98,11 +99,29 @@ record ClusterRules(boolean isStrict, int learnersMax) {
     }
 
     private static Optional<EtcdError> uniqueUrls(PeerUrls urls, long id, List<Member> members) {
-        return members.stream().filter(one -> one.getID() != id)
-                .flatMap(one -> one.getRaftAttributes().getPeerUrlsList().stream())
-                .anyMatch(urls.texts()::contains)
+        return urlsOfOthers(id, members).anyMatch(urls.texts()::contains)
+                ? Optional.of(EtcdError.PEER_URL_EXISTS)
+                : Optional.empty();
+    }
+
+    /* An operator who changes a scheme may give the wrong ID. The update would then cut off two members, because a port has one scheme. */
+    private static Optional<EtcdError> uniqueAddresses(ClusterChange.Update update,
+            List<Member> members) {
+        List<String> wanted = update.peerUrls().texts().stream().map(ClusterRules::withoutScheme)
+                .toList();
+        return urlsOfOthers(update.id(), members).map(ClusterRules::withoutScheme)
+                .anyMatch(wanted::contains)
                         ? Optional.of(EtcdError.PEER_URL_EXISTS)
                         : Optional.empty();
+    }
+
+    private static String withoutScheme(String url) {
+        return url.substring(url.indexOf(':') + 1);
+    }
+
+    private static Stream<String> urlsOfOthers(long id, List<Member> members) {
+        return members.stream().filter(one -> one.getID() != id)
+                .flatMap(one -> one.getRaftAttributes().getPeerUrlsList().stream());
     }
 
     private static List<Member> voters(List<Member> members) {

@@ -77,6 +77,16 @@ class ClusterRulesTest {
     }
 
     @Test
+    void onlyItsOwnerMayChangeTheSchemeOfAnAddress() {
+        started(1, 2, 3);
+        PeerUrls secured = PeerUrls.parse(List.of(url(1).replace("http:", "https:")));
+
+        assertThat(refusal(STRICT, new ClusterChange.Update(1, secured))).isEmpty();
+        assertThat(refusal(STRICT, new ClusterChange.Update(2, secured)))
+                .contains(EtcdError.PEER_URL_EXISTS);
+    }
+
+    @Test
     void duplicateIdsAndUrlsAreRefused() {
         started(1, 2, 3);
         assertThat(refusal(STRICT, add(2, false))).contains(EtcdError.MEMBER_EXISTS);
