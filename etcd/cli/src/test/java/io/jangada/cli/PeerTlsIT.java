@@ -107,6 +107,26 @@ class PeerTlsIT {
     }
 
     @Test
+    void lateMemberKeepsTlsWhileTheOperatorCorrectsTheUrls() throws Exception {
+        found(Release.THIS_BUILD, "http");
+        Member late = members.getLast();
+        String lateId = id(late);
+        members.forEach(Member::stop);
+        initialCluster = initialCluster.replace("http:", "https:");
+        for (Member early : members.subList(0, 2)) {
+            early.start(Release.THIS_BUILD, "https");
+        }
+        members.subList(0, 2).forEach(early -> early.process.awaitReady());
+        update(lateId, late.peerUrl("https"));
+
+        late.start(Release.THIS_BUILD, "https").awaitReady();
+        late.stop();
+        late.start(Release.THIS_BUILD, "https").awaitReady();
+
+        assertThat(logs()).doesNotContainPattern(WRONG_TRANSPORT);
+    }
+
+    @Test
     void memberWithAnEmptyDiskJoinsAHalfConvertedCluster() throws Exception {
         found(Release.THIS_BUILD, "http");
         Member secure = members.getFirst();
@@ -135,12 +155,16 @@ class PeerTlsIT {
     }
 
     private void update(Member member, String scheme) {
-        Program.Result updated = Program.here("--endpoints", endpoints(), "--command-timeout=60s",
-                "member", "update", id(member), "--peer-urls", member.peerUrl(scheme));
-        assertThat(updated.exitCode()).as(updated.output()).isZero();
+        update(id(member), member.peerUrl(scheme));
         Cluster.await("the new URL at its member", 120,
                 () -> Program.here("--endpoints", member.urls.endpoint(), "member", "list").output()
                         .contains(member.peerUrl(scheme)));
+    }
+
+    private void update(String id, String peerUrl) {
+        Program.Result updated = Program.here("--endpoints", endpoints(), "--command-timeout=60s",
+                "member", "update", id, "--peer-urls", peerUrl);
+        assertThat(updated.exitCode()).as(updated.output()).isZero();
     }
 
     /* A leader needs a link in both directions to each follower that is to serve. */

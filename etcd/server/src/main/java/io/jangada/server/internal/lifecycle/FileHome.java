@@ -63,6 +63,8 @@ final class FileHome implements MemberHome {
     private final Path directory;
     /** The starting thread writes it before the network starts; any thread reads it. */
     private volatile @Nullable PeerSchemes schemes;
+    /** The starting thread writes it; any thread reads it. */
+    private volatile @Nullable Network network;
     /** The starting thread writes it; the stopping thread reads it. */
     private volatile @Nullable RocksBackend database;
 
@@ -87,7 +89,8 @@ final class FileHome implements MemberHome {
 
     @Override
     public RebuildSteps resume() throws StartException, IOException {
-        schemes = new PeerSchemes(config, new PeerUrlsFile(directory), workers.background());
+        schemes = new PeerSchemes(config, identity().memberId(), new PeerUrlsFile(directory),
+                workers.background());
         ForcedCluster.resume(config, data);
         return new Quarantine(directory, config.walDir());
     }
@@ -123,14 +126,19 @@ final class FileHome implements MemberHome {
         long self = identity().memberId();
         PeerPort port = new PeerPort(new OriginKeeper(data, new SecureRandom()),
                 peerKeys.encryption(schemes()::isTls), self, member);
-        Network network = new TcpNetwork(new TcpIdentity(identity().clusterId(), self),
+        Network tcp = new TcpNetwork(new TcpIdentity(identity().clusterId(), self),
                 config.listenPeerUrls().stream().map(ServerUrl::address).toList(),
                 TcpOptions.PLAIN.withAdmission(port), TcpLimits.DEFAULTS, workers.peerRuntime());
-        return host.network(wires.apply(network));
+        network = tcp;
+        return host.network(wires.apply(tcp));
     }
 
     @Override
     public void followMembers(Map<Long, List<String>> peerUrls, long index) {
+        Network open = network;
+        if (open != null && peerUrls.keySet().stream().anyMatch(open::isConnected)) {
+            schemes().reachedPeer();
+        }
         schemes().follow(peerUrls, index);
     }
 

@@ -11,6 +11,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
 import io.jangada.server.internal.lifecycle.ports.PeerInquiry;
+import io.jangada.server.internal.lifecycle.ports.PeerSchemes;
 import io.jangada.server.internal.services.origin.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -254,7 +255,8 @@ final class Joining {
         List<ServerUrl> all = config.initialCluster().values().stream().flatMap(List::stream)
                 .toList();
         List<ServerUrl> its = all.stream().filter(url -> url.address().equals(address)).toList();
-        return (its.isEmpty() ? all : its).stream().anyMatch(ServerUrl::isTls);
+        return (its.isEmpty() ? all : its).stream().anyMatch(ServerUrl::isTls)
+                || PeerSchemes.overrules(config, all.stream().map(ServerUrl::text).toList());
     }
 
     private static List<HostPort> addresses(List<ServerUrl> urls) {

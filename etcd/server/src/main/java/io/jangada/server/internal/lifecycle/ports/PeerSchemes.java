@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: one lock for changes, which publishes the result for the event loops. The file has its own lock.
  */
 public final class PeerSchemes {
+    private final long self;
     private final boolean listensWithTls;
+    /** Earlier releases refused such flags, so this member has no link to preserve. */
+    private final boolean listensWithBoth;
     private final PeerUrlsFile file;
     private final Executor fileWork;
     private Map<Long, List<String>> members = Map.of();
@@ -56,16 +59,16 @@ public final class PeerSchemes {
      *
      * @param fileWork writes the file again
      */
-    public PeerSchemes(ServerConfig config, PeerUrlsFile file, Executor fileWork)
+    public PeerSchemes(ServerConfig config, long self, PeerUrlsFile file, Executor fileWork)
             throws IOException, StartException {
+        this.self = self;
         this.listensWithTls = listensWithTls(config);
+        this.listensWithBoth = listensWithTls && !listensOnlyWithTls(config);
         this.file = file;
         this.fileWork = fileWork;
         stored = file.load().orElse(null);
         obeyed = stored == null ? null : Obeyed.of(stored);
-        // Up to 0.6.0, operators turned on TLS by restarting all members with other flags, and left the member list as it was.
-        isOverruled = config.listenPeerUrls().stream().allMatch(ServerUrl::isTls)
-                && stored != null && isAllPlain(stored);
+        isOverruled = stored != null && overrules(config, stored.urls());
         if (isOverruled) {
             Loggers.SERVER
                     .warn("this member listens only with TLS, but knows only http peer URLs, so it"
@@ -75,8 +78,16 @@ public final class PeerSchemes {
         }
     }
 
-    private static boolean isAllPlain(Content content) {
-        return content.urls().stream().noneMatch(PeerUrlsFile::isTls);
+    /**
+     * Whether the member connects with TLS despite these peer URLs. Up to 0.6.0, operators turned on TLS by restarting all members with other
+     * flags, and left the member list as it was.
+     */
+    public static boolean overrules(ServerConfig config, List<String> urls) {
+        return listensOnlyWithTls(config) && urls.stream().noneMatch(PeerUrlsFile::isTls);
+    }
+
+    private static boolean listensOnlyWithTls(ServerConfig config) {
+        return config.listenPeerUrls().stream().allMatch(ServerUrl::isTls);
     }
 
     /** Whether a peer port of {@code config} uses TLS. */
@@ -106,11 +117,16 @@ public final class PeerSchemes {
     /** Records that the member has applied an entry of its own, so its member list is current. */
     public synchronized void caughtUp() {
         isCaughtUp = true;
-        if (isOverruled) { // The leader speaks TLS, so its URL is wrong.
+        reachedPeer();
+        reconsider();
+    }
+
+    /** Records that a peer has accepted a connection. If the flags have overruled its URL, that URL is wrong. */
+    public synchronized void reachedPeer() {
+        if (isOverruled) {
             obeyed = null;
             isOverruled = false;
         }
-        reconsider();
     }
 
     /** Writes a change that still waits for its turn, and no later one. Call it before the directory is unlocked. Blocks. */
@@ -128,10 +144,12 @@ public final class PeerSchemes {
         if (before != null) {
             Content old = before.content();
             boolean isNews = old.index() == Content.INITIAL || !old.urls().equals(listed.urls());
-            if (isNews && (isCaughtUp || listed.index() > old.index())) {
+            if (isNews && (isCaughtUp || listed.index() > old.index())
+                    && (!isOverruled || hasOwnTlsUrl())) {
                 obey(listed);
             }
-        } else if (isCaughtUp && listed.urls().stream().noneMatch(this::contradicts)) {
+        } else if (listensWithBoth
+                || (isCaughtUp && listed.urls().stream().noneMatch(this::contradicts))) {
             obey(listed);
         } else if (isCaughtUp && !members.equals(warnedOf)) {
             warnedOf = members;
@@ -140,13 +158,18 @@ public final class PeerSchemes {
         }
     }
 
+    /* The flags are explained: this member is the first of a cluster that turns on TLS one member at a time. */
+    private boolean hasOwnTlsUrl() {
+        return members.getOrDefault(self, List.of()).stream().anyMatch(PeerUrlsFile::isTls);
+    }
+
     private boolean contradicts(String url) {
         return PeerUrlsFile.isTls(url) != listensWithTls;
     }
 
     private void obey(Content listed) {
         obeyed = Obeyed.of(listed);
-        isOverruled = isOverruled && isAllPlain(listed);
+        isOverruled = false;
         fileWork.execute(this::save);
     }
 

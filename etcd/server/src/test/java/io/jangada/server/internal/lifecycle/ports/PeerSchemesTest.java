@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The member m1 of three. A pattern has one letter for each member: {@code s} for https or TLS, and {@code p} for plain text. */
+/** The member m1 of three. A pattern has one letter for each member: {@code s} for https or TLS, {@code p} for plain text, {@code b} for both. */
 class PeerSchemesTest {
     private final Path data;
     private final Path directory;
@@ -93,7 +93,7 @@ class PeerSchemesTest {
     @Test
     void stopWritesTheLastListAndNothingLater() throws Exception {
         List<Runnable> waiting = new ArrayList<>();
-        PeerSchemes schemes = new PeerSchemes(config('p', ""), new PeerUrlsFile(directory),
+        PeerSchemes schemes = new PeerSchemes(config('p', ""), 1, new PeerUrlsFile(directory),
                 waiting::add);
         schemes.follow(list("ppp"), 10);
         schemes.caughtUp();
@@ -132,6 +132,35 @@ class PeerSchemesTest {
 
         assertThat(links(schemes)).isEqualTo("sss");
         assertThat(links(start('s', initialCluster))).isEqualTo("sss");
+    }
+
+    /** The others have got their flags earlier, and the operator has begun to correct the URLs. */
+    @ParameterizedTest
+    @CsvSource({"psp, false", "psp, true", "spp, true"})
+    void lateMemberWithNewFlagsKeepsUsingTls(String corrected, boolean hasReachedPeer)
+            throws Exception {
+        caughtUp('p', "ppp");
+
+        PeerSchemes schemes = start('s', "");
+        if (hasReachedPeer) {
+            schemes.reachedPeer();
+        }
+        schemes.follow(list(corrected), 11);
+        assertThat(links(schemes)).isEqualTo("sss");
+        schemes.caughtUp();
+
+        assertThat(links(schemes)).isEqualTo("sss");
+        assertThat(links(start('s', ""))).isEqualTo("sss");
+    }
+
+    /** An imported directory has no file. */
+    @Test
+    void memberWithBothKindsOfPortsObeysAtOnce() throws Exception {
+        PeerSchemes schemes = start('b', "");
+
+        schemes.follow(list("pps"), 10);
+
+        assertThat(links(schemes)).isEqualTo("pps");
     }
 
     @Test
@@ -197,12 +226,13 @@ class PeerSchemesTest {
     }
 
     private PeerSchemes start(char listens, String initialCluster) throws Exception {
-        return new PeerSchemes(config(listens, initialCluster), new PeerUrlsFile(directory),
+        return new PeerSchemes(config(listens, initialCluster), 1, new PeerUrlsFile(directory),
                 Runnable::run);
     }
 
     private ServerConfig config(char listens, String initialCluster) throws Exception {
-        return ServerConfig.builder("m1", data).listenPeerUrls(url(listens, 1))
+        return ServerConfig.builder("m1", data)
+                .listenPeerUrls(url(listens, 1) + (listens == 'b' ? ",https://127.0.0.1:2382" : ""))
                 .initialAdvertisePeerUrls(url(listens, 1))
                 .initialCluster(list(initialCluster).entrySet().stream()
                         .map(one -> "m" + one.getKey() + "=" + one.getValue().getFirst())
