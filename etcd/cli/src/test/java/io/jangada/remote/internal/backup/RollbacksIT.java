@@ -18,6 +18,7 @@ import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,44 @@ class RollbacksIT extends BackupScenario {
 
             assertTwoHistories(undone);
         }
+    }
+
+    @Test
+    void fallenIndexShowsARollbackDespiteACompaction() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            ModelledSource.Disk older = source.copyDisk();
+            IntStream.range(1, 30).forEach(id -> source.grant(id, ModelledSource.TTL_SECONDS));
+            SourceState undone = source.put("undone");
+            backUp(route);
+            source.startOn(older);
+            putMany(3);
+            source.compact(source.state().revision());
+
+            assertThat(doubtAsPast(route, 1)).contains(Doubt.OTHER_LOG);
+            backUp(route);
+            assertTwoHistories(undone);
+        }
+    }
+
+    @Test
+    void divergedChainStaysInDoubtAfterACompaction() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            ModelledSource.Disk older = source.copyDisk();
+            source.put("undone");
+            backUp(route);
+            source.startOn(older);
+            putMany(20);
+            backUp(route);
+            putMany(2);
+            source.compact(source.state().revision());
+
+            assertThat(doubtAsPast(route, 1)).contains(Doubt.DIVERGED);
+            assertThat(doubtAsPast(route, 2)).isEmpty();
+        }
+    }
+
+    private Optional<Doubt> doubtAsPast(Route route, long chain) throws IOException {
+        return site.job().proof(route.side()).doubtAsPast(site.files.chain(chain, 0));
     }
 
     /* No round sees the source while it is behind, and the proxy resumes the watch. Both histories have the same last event. */

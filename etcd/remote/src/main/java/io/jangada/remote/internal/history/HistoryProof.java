@@ -61,21 +61,49 @@ public final class HistoryProof {
         this.retries = retries;
     }
 
-    /** Empty if the cluster's next revisions belong to {@code chain}, or if a member has run since, and the chain's end is compacted. */
+    /** Empty if the cluster's next revisions belong to {@code chain}, or if its end is compacted, and nothing shows a rollback or a restart. */
     public Optional<Doubt> doubtToAppend(Chain chain) throws IOException {
         return doubt(chain, Identities::doubt, (last, match) -> {
             // A snapshot can be ahead of the segments, and so of their tail.
             boolean isProved = match == Tail.Match.EQUAL
                     && Witness.endRevision(chain).orElse(0L) <= last.getRevision();
-            return isProved || cluster.compactRevision() > last.getRevision()
-                    ? Optional.empty()
+            if (isProved) {
+                return Optional.empty();
+            }
+            return cluster.compactRevision() > last.getRevision()
+                    ? fallenLog(last)
                     : compare(chain);
         });
     }
 
     /** Empty if {@code chain} is the cluster's past. The endpoints may differ from the backup's, and the user need not be root. */
     public Optional<Doubt> doubtAsPast(Chain chain) throws IOException {
-        return doubt(chain, Identities::doubtAtAnyEndpoint, (last, match) -> Optional.empty());
+        return doubt(chain, Identities::doubtAtAnyEndpoint, (last, match) -> {
+            if (match == Tail.Match.EQUAL) {
+                return Optional.empty();
+            }
+            return hasDivergedSuccessor(last) ? Optional.of(Doubt.DIVERGED) : fallenLog(last);
+        });
+    }
+
+    /* This evidence outlasts a compaction. */
+    private Optional<Doubt> fallenLog(BackupHeader last) {
+        return Identities.hasFallenSince(last, cluster)
+                ? Optional.of(Doubt.OTHER_LOG)
+                : Optional.empty();
+    }
+
+    /* The backup may have seen a difference that a compaction now hides. */
+    private boolean hasDivergedSuccessor(BackupHeader last) throws IOException {
+        for (Chain later : files.chainsAfter(last.getChain())) {
+            if (later.last().map(Segment.Link::header)
+                    .filter(end -> end.getDivergedChain() >= last.getChain()
+                            && cluster.hasRunSince(end.getRunsList()))
+                    .isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The short comparison with {@code last}, which reads nothing from DEST. Its result is unknown if only a full one can decide. */

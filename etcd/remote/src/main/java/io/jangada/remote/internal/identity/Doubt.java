@@ -24,6 +24,8 @@ public enum Doubt {
     COMPACTED("the cluster has compacted the chain's last revision"),
     /** The two histories have diverged. */
     OTHER_KEYS("the cluster has other keys at the chain's last revision"),
+    /** The backup has seen evidence that may be gone now. */
+    DIVERGED("a later chain has recorded that the cluster was restored or rolled back"),
     /** Users change without a new revision of the keys. */
     OTHER_USERS("the cluster has older or other users than the chain"),
     /** The comparison reads all keys and users. */
@@ -40,7 +42,7 @@ public enum Doubt {
     /** Whether the evidence shows another history. The other doubts show another address, or lack evidence. */
     public boolean isDivergence() {
         return switch (this) {
-            case BEHIND, OTHER_ORIGIN, OTHER_LOG, OTHER_KEYS, OTHER_USERS -> true;
+            case BEHIND, OTHER_ORIGIN, OTHER_LOG, OTHER_KEYS, DIVERGED, OTHER_USERS -> true;
             case OTHER_CLUSTER, NO_IDENTITY, OTHER_MEMBERS, OTHER_ENDPOINTS, NO_SNAPSHOT, COMPACTED,
                     NO_PERMISSION, NOT_COMPARED ->
                 false;
