@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Translates a member's flags into the settings of its Raft group. */
 final class GroupSettings {
@@ -29,15 +30,20 @@ final class GroupSettings {
      * Returns the settings. A member that rebuilds its state always joins, whatever its flags say.
      *
      * @param peerUrls the URLs of the members, by their IDs
+     * @param initialPeerUrls the same, as the data directory began
      * @throws StartException if one of the URLs is malformed
      */
     static GroupConfig.Builder of(ServerConfig config, Map<Long, List<String>> peerUrls,
-            Quarantine.Step rebuild) throws StartException {
-        GroupStart start = rebuild == Quarantine.Step.NONE
+            Map<Long, List<String>> initialPeerUrls, Quarantine.Step rebuild)
+            throws StartException {
+        List<Member> members = members(peerUrls);
+        // MemberAdd accepts a member's address with another scheme. The library allows that only in an existing group.
+        boolean hasGainedTwins = shareAddress(members) && !peerUrls.equals(initialPeerUrls);
+        GroupStart start = rebuild == Quarantine.Step.NONE && !hasGainedTwins
                 && config.initialClusterState() == InitialClusterState.NEW
                         ? GroupStart.NEW
                         : GroupStart.JOIN;
-        return GroupConfig.builder(DataDirectory.GROUP, start, members(peerUrls))
+        return GroupConfig.builder(DataDirectory.GROUP, start, members)
                 .tick(Duration.ofMillis(config.heartbeatIntervalMillis()))
                 .electionTimeoutTicks(config.electionTicks())
                 .snapshotCount(config.snapshotCount())
@@ -46,6 +52,12 @@ final class GroupSettings {
                         Math.clamp((long) config.maxRequestBytes() + HEADER_BYTES_MAX,
                                 GroupLimits.DEFAULT.proposalBytesMax(), Integer.MAX_VALUE)))
                 .proposalTimeout(config.requestTimeout()).preVote(config.preVote());
+    }
+
+    private static boolean shareAddress(List<Member> members) {
+        List<HostPort> all = members.stream().flatMap(one -> one.addresses().stream().distinct())
+                .toList();
+        return Set.copyOf(all).size() < all.size();
     }
 
     static List<Member> members(Map<Long, List<String>> peerUrls) throws StartException {

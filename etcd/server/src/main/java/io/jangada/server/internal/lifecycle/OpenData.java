@@ -110,7 +110,9 @@ final class OpenData {
     RaftNode<ApplyResult> startGroup(TimedMachine<ApplyResult> machine)
             throws StartException, IOException {
         RaftNode<ApplyResult> node = host
-                .start(tuning.group(GroupSettings.of(config, peerUrls, rebuild.step())).build(),
+                .start(tuning.group(
+                        GroupSettings.of(config, peerUrls, identity.peerUrls(), rebuild.step()))
+                        .build(),
                         tuning.machine(machine));
         if (tuning.isOnlyGroup()) {
             GroupInternals.of(node).makeRemovalsFinal(); // ClusterChanges adds no removed ID.
