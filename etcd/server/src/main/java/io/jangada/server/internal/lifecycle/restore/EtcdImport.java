@@ -228,9 +228,9 @@ public final class EtcdImport {
             moveLog();
         }
         DirectoryMove.rename(imported, member);
-        LOGGER.info("imported the data of etcd data-dir={} hint=\"member/snap/db no longer exists."
-                + " If a script tests for that file, let it test for member/identity too\"",
-                dataDir);
+        LOGGER.info("imported the data of etcd data-dir={}", dataDir);
+        LOGGER.warn("member/snap/db no longer exists hint=\"{}\"",
+                "if a script tests for that file, let it test for member/identity and member.etcd too");
     }
 
     private void moveLog() throws IOException {
