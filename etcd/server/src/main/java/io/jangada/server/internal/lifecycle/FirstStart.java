@@ -11,6 +11,7 @@ import io.jangada.server.discovery.DiscoveryException;
 import io.jangada.server.discovery.Registry;
 import io.jangada.server.discovery.SrvRecords;
 import io.jangada.server.internal.lifecycle.directory.DataDirectory;
+import io.jangada.server.internal.lifecycle.directory.PeerUrlsFile;
 import io.jangada.server.internal.lifecycle.ports.PeerInquiry;
 import io.jangada.server.internal.lifecycle.ports.PeerSchemes;
 import java.util.stream.Collectors;
@@ -49,8 +50,8 @@ record FirstStart(ServerConfig config, PeerInquiry inquiry, Joining.Patience pat
     }
 
     @Override
-    public boolean listensWithTls() {
-        return PeerSchemes.listensWithTls(config);
+    public boolean hasSchemeOf(String peerUrl) {
+        return PeerUrlsFile.isTls(peerUrl) == PeerSchemes.listensWithTls(config);
     }
 
     /** Throws if {@link #identity} would be refused now. It only asks: it does not register this member. */

@@ -124,8 +124,8 @@ public final class DataDirectory implements AutoCloseable {
         /** The identity to store. It may ask other members, and block. */
         Identity identity() throws StartException, IOException;
 
-        /** Whether the member has a peer port with TLS. An import or a restore does not know that. */
-        default boolean listensWithTls() {
+        /** Whether the member listens with the scheme of {@code peerUrl}. An import or a restore does not know that. */
+        default boolean hasSchemeOf(String peerUrl) {
             return false;
         }
     }
@@ -280,11 +280,9 @@ public final class DataDirectory implements AutoCloseable {
     private static void recordSchemes(PeerUrlsFile file, Identity identity, Beginning beginning)
             throws IOException {
         List<String> urls = identity.peerUrls().values().stream().flatMap(List::stream).toList();
-        boolean differ = urls.stream()
-                .anyMatch(url -> PeerUrlsFile.isTls(url) != beginning.listensWithTls());
-        file.store(differ
-                ? Optional.of(new PeerUrlsFile.Content(PeerUrlsFile.Content.INITIAL, urls))
-                : Optional.empty());
+        file.store(urls.stream().allMatch(beginning::hasSchemeOf)
+                ? Optional.empty()
+                : Optional.of(new PeerUrlsFile.Content(PeerUrlsFile.Content.INITIAL, urls)));
     }
 
     /** Whether the directory has no member yet. An earlier start may have left its lock, the peer URLs, and a part of the identity. */

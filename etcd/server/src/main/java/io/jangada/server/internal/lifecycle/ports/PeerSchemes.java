@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class PeerSchemes {
     private final long self;
     private final boolean listensWithTls;
-    /** Earlier releases refused such flags, so this member has no link to preserve. */
-    private final boolean listensWithBoth;
     private final PeerUrlsFile file;
     private final Executor fileWork;
     private Map<Long, List<String>> members = Map.of();
@@ -63,7 +61,6 @@ public final class PeerSchemes {
             throws IOException, StartException {
         this.self = self;
         this.listensWithTls = listensWithTls(config);
-        this.listensWithBoth = listensWithTls && !listensOnlyWithTls(config);
         this.file = file;
         this.fileWork = fileWork;
         stored = file.load().orElse(null);
@@ -83,11 +80,8 @@ public final class PeerSchemes {
      * flags, and left the member list as it was.
      */
     public static boolean overrules(ServerConfig config, List<String> urls) {
-        return listensOnlyWithTls(config) && urls.stream().noneMatch(PeerUrlsFile::isTls);
-    }
-
-    private static boolean listensOnlyWithTls(ServerConfig config) {
-        return config.listenPeerUrls().stream().allMatch(ServerUrl::isTls);
+        return config.listenPeerUrls().stream().allMatch(ServerUrl::isTls)
+                && urls.stream().noneMatch(PeerUrlsFile::isTls);
     }
 
     /** Whether a peer port of {@code config} uses TLS. */
@@ -126,6 +120,7 @@ public final class PeerSchemes {
         if (isOverruled) {
             obeyed = null;
             isOverruled = false;
+            fileWork.execute(this::save);
         }
     }
 
@@ -148,13 +143,11 @@ public final class PeerSchemes {
                     && (!isOverruled || hasOwnTlsUrl())) {
                 obey(listed);
             }
-        } else if (listensWithBoth
-                || (isCaughtUp && listed.urls().stream().noneMatch(this::contradicts))) {
+        } else if (isCaughtUp && listed.urls().stream().noneMatch(this::contradicts)) {
             obey(listed);
         } else if (isCaughtUp && !members.equals(warnedOf)) {
             warnedOf = members;
             members.forEach(this::warn);
-            fileWork.execute(this::save); // Deletes a file that the flags have overruled.
         }
     }
 

@@ -37,7 +37,8 @@ class PeerSchemesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"s, ppp, sss", "s, sps, sss", "s, pss, sss", "p, sss, ppp", "p, psp, ppp"})
+    @CsvSource({"s, ppp, sss", "s, sps, sss", "s, pss, sss", "b, spp, sss", "p, sss, ppp",
+        "p, psp, ppp"})
     void upgradeChangesNoLink(char listens, String stored, String links) throws Exception {
         for (int run = 0; run < 2; run++) {
             PeerSchemes schemes = start(listens, "");
@@ -153,14 +154,25 @@ class PeerSchemesTest {
         assertThat(links(start('s', ""))).isEqualTo("sss");
     }
 
-    /** An imported directory has no file. */
     @Test
-    void memberWithBothKindsOfPortsObeysAtOnce() throws Exception {
-        PeerSchemes schemes = start('b', "");
+    void lateMemberKeepsTlsIfItIsKilledBeforeItHasCaughtUp() throws Exception {
+        caughtUp('p', "ppp");
+        start('s', "").reachedPeer();
 
-        schemes.follow(list("pps"), 10);
+        PeerSchemes schemes = start('s', "");
+        schemes.follow(list("spp"), 11);
 
-        assertThat(links(schemes)).isEqualTo("pps");
+        assertThat(links(schemes)).isEqualTo("sss");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"p, ppp", "b, ppp", "s, sss"})
+    void importedMemberObeysPlainUrlsIfItHasAPlainPort(char listens, String links)
+            throws Exception {
+        ServerConfig config = config('p', "ppp");
+        DataDirectory.open(data, () -> DataDirectory.Identity.of(config)).close();
+
+        assertThat(links(start(listens, ""))).isEqualTo(links);
     }
 
     @Test
