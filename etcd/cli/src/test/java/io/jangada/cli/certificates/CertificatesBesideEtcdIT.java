@@ -89,8 +89,10 @@ class CertificatesBesideEtcdIT {
         List<Trait> traits = new ArrayList<>();
         maybeAdd(traits, 2, Trait.COMMON);
         maybeAdd(traits, 30, List.of(Trait.UNKNOWN_CRITICAL, Trait.CA));
-        boolean hasNames = random.nextInt(4) > 0 && maybeAdd(traits, 1, Trait.NAMES);
-        Generated user = Generated.of(hasNames && random.nextInt(8) == 0 ? "" : any(SUBJECTS),
+        boolean hasCriticalName = random.nextInt(4) > 0 && maybeAdd(traits, 1, Trait.NAMES)
+                && traits.getLast().extension().isCritical();
+        Generated user = Generated.of(
+                hasCriticalName && random.nextInt(8) == 0 ? "" : any(SUBJECTS),
                 traits, issuer);
         switch (random.nextInt(10)) {
             case 0 -> others.add(root);

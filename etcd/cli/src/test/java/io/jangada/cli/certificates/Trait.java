@@ -70,8 +70,10 @@ record Trait(String name, Extension extension, boolean needsNewGo) {
             name(IP, "192.168.0.1"), name(IP, "fd00::1"), name(MAIL, "alice@example.com"),
             name(MAIL, "bob@a.example.com"), name(MAIL, "alice@other.org"),
             name(URI, "spiffe://example.com/alice"), name(URI, "https://u@a_b.example.com:1/"),
-            name(URI, "spiffe://other.org/alice"), name(URI, "https://10.0.0.1/"),
-            name(URI, "urn:user:alice"), name(URI, "spiffe://example.com/auth0|1"));
+            name(URI, "spiffe://other.org/alice"), name(URI, "https://10.0.0.1/").forNewGo(),
+            name(URI, "urn:user:alice").forNewGo(),
+            // The JDK cannot read this name if it is critical: see differences.md.
+            name(URI, "spiffe://example.com/auth0|1").optional());
 
     /** For CAs. */
     static final List<Trait> LIMITS = Stream.concat(
