@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.history.Witness;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,8 +117,31 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
+    /* The source is behind the newest chain, but fits an older one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackIsRecordedAgainstTheNewestChain(boolean hasSameRun) throws Exception {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            source.put("kept");
+            Callable<BackupHeader> backUp = () -> hasSameRun ? backUp(route) : backUp();
+            backUp.call();
+            putMany(3);
+            source.compact(source.state().revision());
+            ModelledSource.Disk older = source.copyDisk();
+            putMany(5);
+            assertThat(backUp.call().getChain()).isEqualTo(2);
+            source.startOn(older);
+
+            BackupHeader end = backUp.call();
+
+            assertThat(end.getChain()).isEqualTo(3);
+            assertThat(end.getDivergedChain()).isEqualTo(2);
+        }
+    }
+
     private Optional<Doubt> doubtAsPast(Route route, long chain) throws IOException {
-        return site.job().proof(route.side()).doubtAsPast(site.files.chain(chain, 0));
+        return site.job().proof(route.side()).doubtAsPast(site.files.chain(chain, 0),
+                site.files.chains());
     }
 
     /* No round sees the source while it is behind, and the proxy resumes the watch. Both histories have the same last event. */
@@ -234,10 +259,11 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
-    private void backUp(Route route) {
+    private BackupHeader backUp(Route route) {
         site.start(List.of(route.endpoint()), Fault.NONE);
-        site.settle(member);
+        BackupHeader end = site.settle(member);
         site.stopAll();
+        return end;
     }
 
     private void putMany(int count) {

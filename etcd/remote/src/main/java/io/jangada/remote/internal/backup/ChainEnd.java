@@ -37,13 +37,30 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
         }
         Segment.Link last = own.get().last().orElseThrow();
         // A newer chain without an intact segment may be the source's too.
-        if (last.header().getNumber() < own.get().lastNumber()
-                || chains.getLast().isOrphan()) {
-            return new ChainEnd(ChainState.DAMAGED, last, "");
+        ChainEnd end = last.header().getNumber() < own.get().lastNumber()
+                || chains.getLast().isOrphan()
+                        ? new ChainEnd(ChainState.DAMAGED, last, "")
+                        : job.proof(source).doubtToAppend(own.get())
+                                .map(doubt -> doubted(last, doubt))
+                                .orElseGet(() -> proved(last, source, job.settings().clock()));
+        return end.state() == ChainState.CURRENT
+                ? end
+                : end.withRollbacksIn(chains.subList(chains.indexOf(own.get()), chains.size()),
+                        source);
+    }
+
+    /* The source may continue an old chain only because a rollback has undone the later ones. */
+    private ChainEnd withRollbacksIn(List<Chain> chains, Side source) throws IOException {
+        long diverged = divergedChain;
+        for (Chain chain : chains) {
+            if (chain.last().map(Segment.Link::header)
+                    .filter(end -> Identities.hasEndpointOf(end, source))
+                    .flatMap(end -> Identities.doubt(end, source)).filter(Doubt::isDivergence)
+                    .isPresent()) {
+                diverged = Math.max(diverged, chain.number());
+            }
         }
-        return job.proof(source).doubtToAppend(own.get())
-                .map(doubt -> doubted(last, doubt))
-                .orElseGet(() -> proved(last, source, job.settings().clock()));
+        return new ChainEnd(state, last, evidence, diverged);
     }
 
     /*
@@ -61,13 +78,17 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
         }
     }
 
-    /* Clusters with the same flags have the same ID. So a chain with the source's identity comes before a newer one. */
+    /*
+     * Clusters with the same flags have the same ID. So a chain with the source's identity comes before a newer one. A chain with its run is
+     * its own, even if the source is now behind that chain.
+     */
     private static Optional<Chain> likeliest(List<Chain> chains, Side source) throws IOException {
         Chain newest = null;
         for (Chain chain : chains.reversed()) {
             Optional<BackupHeader> last = chain.last().map(Segment.Link::header)
                     .filter(one -> one.getCluster() == source.clusterId());
-            if (last.isPresent() && Identities.doubt(last.get(), source).isEmpty()) {
+            if (last.isPresent() && (source.hasRunSince(last.get().getRunsList())
+                    || Identities.doubt(last.get(), source).isEmpty())) {
                 return Optional.of(chain);
             }
             newest = newest == null && last.isPresent() ? chain : newest;

@@ -24,6 +24,7 @@ import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
@@ -76,13 +77,17 @@ public final class HistoryProof {
         });
     }
 
-    /** Empty if {@code chain} is the cluster's past. The endpoints may differ from the backup's, and the user need not be root. */
-    public Optional<Doubt> doubtAsPast(Chain chain) throws IOException {
+    /**
+     * Empty if {@code chain} is the cluster's past. The endpoints may differ from the backup's, and the user need not be root.
+     *
+     * @param all the chains in DEST
+     */
+    public Optional<Doubt> doubtAsPast(Chain chain, List<Chain> all) throws IOException {
         return doubt(chain, Identities::doubtAtAnyEndpoint, (last, match) -> {
             if (match == Tail.Match.EQUAL) {
                 return Optional.empty();
             }
-            return hasDivergedSuccessor(last) ? Optional.of(Doubt.DIVERGED) : fallenLog(last);
+            return hasDivergedSuccessor(last, all) ? Optional.of(Doubt.DIVERGED) : fallenLog(last);
         });
     }
 
@@ -94,9 +99,9 @@ public final class HistoryProof {
     }
 
     /* The backup may have seen a difference that a compaction now hides. */
-    private boolean hasDivergedSuccessor(BackupHeader last) throws IOException {
-        for (Chain later : files.chainsAfter(last.getChain())) {
-            if (later.last().map(Segment.Link::header)
+    private boolean hasDivergedSuccessor(BackupHeader last, List<Chain> all) throws IOException {
+        for (Chain later : all) {
+            if (later.number() > last.getChain() && later.last().map(Segment.Link::header)
                     .filter(end -> end.getDivergedChain() >= last.getChain()
                             && cluster.hasRunSince(end.getRunsList()))
                     .isPresent()) {

@@ -42,6 +42,8 @@ final class BackupHistory {
     private final Moments moments;
     private final Catalog catalog;
     private final List<Coverage> coverages;
+    /** Also those that the user has not named. */
+    private final List<Chain> chains;
     private final boolean isNamed;
     private final Path tempDir;
     /** A proof can cost as much as a restore. */
@@ -57,6 +59,7 @@ final class BackupHistory {
         catalog = Catalog.of(files, moments, chain);
         coverages = catalog.coverages();
         isNamed = chain != 0;
+        chains = isNamed ? files.chains() : coverages.stream().map(Coverage::chain).toList();
         if (!isNamed && coverages.stream().noneMatch(one -> one.cluster() == cluster.clusterId())) {
             throw CommandFailure.error(files.destination()
                     + " has no backup with this cluster's ID, "
@@ -165,7 +168,7 @@ final class BackupHistory {
     private Optional<Doubt> prove(Chain chain) {
         return cluster.call(side -> {
             try {
-                return new HistoryProof(side, files, tempDir).doubtAsPast(chain);
+                return new HistoryProof(side, files, tempDir).doubtAsPast(chain, chains);
             } catch (IOException failed) {
                 throw CommandFailure.error(FileErrors.message(failed));
             }
