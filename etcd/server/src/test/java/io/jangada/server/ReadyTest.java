@@ -57,6 +57,7 @@ class ReadyTest {
     private volatile boolean holdsAfterNextChange;
     /** The ID of a member that does not hear from the leader that a recovery is committed; 0 for none. */
     private volatile long uninformed;
+    private volatile boolean dropsProposals;
     private volatile long commitMax = Long.MAX_VALUE;
     /** The ID of a member whose messages are lost; 0 for none. */
     private volatile long silent;
@@ -167,6 +168,27 @@ class ReadyTest {
         }
     }
 
+    @Test
+    void founderIsReadyOnceTheMemberListHasItsName() throws Exception {
+        members.stopAll();
+        dropsProposals = true;
+        for (int i = 0; i < 3; i++) {
+            Files.move(members.directory(i), folder.resolve("earlier" + i));
+            members.start(i, CorruptionConfig.DEFAULT);
+        }
+
+        String answer = "";
+        while (!answer.contains("[+]linearizable_read ok")
+                || answer.contains("does not vote yet")) {
+            EtcdServer follower = members.server(IntStream.range(0, 3)
+                    .filter(i -> !member(i).hasPublished()).findFirst().orElseThrow());
+            answer = get(follower, "/readyz?verbose");
+            answer = follower.member().orElseThrow().hasPublished() ? "" : answer;
+        }
+
+        assertThat(answer).contains("[-]non_learner failed: this member has not published");
+    }
+
     /* As in etcd: a learner tells systemd that it has started, and fails only the check non_learner. */
     @Test
     void learnerStartsWithoutAVote() throws Exception {
@@ -247,7 +269,7 @@ class ReadyTest {
             holdsChanges = true;
             holdsReports = true;
         }
-        if (message.from() != silent) {
+        if (message.from() != silent && !(dropsProposals && message instanceof Message.Propose)) {
             network.send(group,
                     message.to() == uninformed && silent == 0 ? lagging(message) : message);
         }

@@ -49,7 +49,7 @@ enum MemberCheck {
             case SERIALIZABLE_READ -> answer.accept(localRead(member));
             case LINEARIZABLE_READ -> member.readIndex(() -> answer.accept(localRead(member)),
                     error -> answer.accept("range error: " + error.status().getDescription()));
-            case NON_LEARNER -> answer.accept(vote(member.status(), probe));
+            case NON_LEARNER -> answer.accept(vote(member, probe));
         }
     }
 
@@ -57,12 +57,19 @@ enum MemberCheck {
      * A member that starts alone cannot learn whether it may vote. It still passes a probe that needs no quorum, as etcd does, because the
      * start of the next member may depend on that probe.
      */
-    private static String vote(RaftStatus status, List<MemberCheck> probe) {
+    private static String vote(LocalMember member, List<MemberCheck> probe) {
+        RaftStatus status = member.status();
         if (!Readiness.isVoter(status)) {
             return "this member is a learner";
         }
         boolean needsVote = status.leader() != 0 || probe.contains(LINEARIZABLE_READ);
-        return needsVote && !status.votes() ? "this member does not vote yet" : "";
+        if (needsVote && !status.votes()) {
+            return "this member does not vote yet";
+        }
+        // Scripts look a ready member up by its name. etcd answers no probe before it has published that.
+        return probe.contains(LINEARIZABLE_READ) && !status.stopped() && !member.hasPublished()
+                ? "this member has not published its name yet"
+                : "";
     }
 
     /** The alarms that are raised in the cluster. */
