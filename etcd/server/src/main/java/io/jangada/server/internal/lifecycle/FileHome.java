@@ -63,8 +63,6 @@ final class FileHome implements MemberHome {
     private final Path directory;
     /** The starting thread writes it before the network starts; any thread reads it. */
     private volatile @Nullable PeerSchemes schemes;
-    /** The starting thread writes it; any thread reads it. */
-    private volatile @Nullable Network network;
     /** The starting thread writes it; the stopping thread reads it. */
     private volatile @Nullable RocksBackend database;
 
@@ -125,20 +123,15 @@ final class FileHome implements MemberHome {
             throws IOException {
         long self = identity().memberId();
         PeerPort port = new PeerPort(new OriginKeeper(data, new SecureRandom()),
-                peerKeys.encryption(schemes()::isTls), self, member);
-        Network tcp = new TcpNetwork(new TcpIdentity(identity().clusterId(), self),
+                peerKeys.encryption(schemes()::isTls), schemes()::reachedPeer, self, member);
+        Network network = new TcpNetwork(new TcpIdentity(identity().clusterId(), self),
                 config.listenPeerUrls().stream().map(ServerUrl::address).toList(),
                 TcpOptions.PLAIN.withAdmission(port), TcpLimits.DEFAULTS, workers.peerRuntime());
-        network = tcp;
-        return host.network(wires.apply(tcp));
+        return host.network(wires.apply(network));
     }
 
     @Override
     public void followMembers(Map<Long, List<String>> peerUrls, long index) {
-        Network open = network;
-        if (open != null && peerUrls.keySet().stream().anyMatch(open::isConnected)) {
-            schemes().reachedPeer();
-        }
         schemes().follow(peerUrls, index);
     }
 

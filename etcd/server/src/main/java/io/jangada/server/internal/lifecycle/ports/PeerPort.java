@@ -18,15 +18,17 @@ import java.util.function.Supplier;
 public final class PeerPort implements Admission, PeerHooks {
     private final Admission admission;
     private final PeerEncryption encryption;
+    private final Runnable reachedPeer;
     private final long self;
     private final Supplier<Optional<LocalMember>> member;
     private final LoggedReasons mismatches = new LoggedReasons(InstantSource.system());
 
     /** For the member with the ID {@code self}. {@code member} is empty while it starts. */
-    public PeerPort(Admission admission, PeerEncryption encryption, long self,
+    public PeerPort(Admission admission, PeerEncryption encryption, Runnable reachedPeer, long self,
             Supplier<Optional<LocalMember>> member) {
         this.admission = admission;
         this.encryption = encryption;
+        this.reachedPeer = reachedPeer;
         this.self = self;
         this.member = member;
     }
@@ -58,6 +60,7 @@ public final class PeerPort implements Admission, PeerHooks {
 
     @Override
     public void established(long peer) {
+        reachedPeer.run();
         ScriptMessages.established(self, peer);
     }
 

@@ -46,8 +46,10 @@ public final class PeerSchemes {
     private record Obeyed(Content content, Map<HostPort, Boolean> isTlsByAddress) {
         static Obeyed of(Content content) {
             Map<HostPort, Boolean> isTls = new HashMap<>();
-            content.urls().stream().flatMap(PeerSchemes::parsed)
-                    .forEach(url -> isTls.merge(url.address(), url.isTls(), Boolean::logicalOr));
+            List<ServerUrl> urls = content.urls().stream().flatMap(PeerSchemes::parsed).toList();
+            urls.forEach(url -> isTls.put(url.address(), url.isTls()));
+            // MemberAdd can give an address a second scheme. Then the other URLs decide.
+            urls.forEach(url -> isTls.remove(url.address(), !url.isTls()));
             return new Obeyed(content, isTls);
         }
     }

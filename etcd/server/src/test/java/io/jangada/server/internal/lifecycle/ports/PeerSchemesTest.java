@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -207,6 +208,19 @@ class PeerSchemesTest {
         schemes.follow(list(stored), 11);
 
         assertThat(schemes.isTls(new HostPort("elsewhere", 1))).isEqualTo(isTls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"p, ppp, s", "p, sss, p", "s, sss, p"})
+    void secondSchemeOfAnAddressChangesNoLink(char listens, String stored, char added)
+            throws Exception {
+        PeerSchemes schemes = caughtUp(listens, String.valueOf(listens).repeat(3));
+        Map<Long, List<String>> withTwin = new HashMap<>(list(stored));
+        withTwin.put(4L, List.of(url(added, 2)));
+
+        schemes.follow(withTwin, 11);
+
+        assertThat(links(schemes)).isEqualTo(stored);
     }
 
     @Test
