@@ -139,6 +139,42 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
+    @Test
+    void gapAfterADrillAtTheSameAddressIsNoRollback() throws IOException {
+        source.put("kept");
+        backUp();
+        ModelledSource.Disk production = source.copyDisk();
+        BackupSite.Restored end = site.restore(new Moment.Latest(), 0);
+        source.restore(end.file(), end.state(), 0);
+        assertThat(backUp().getChain()).isEqualTo(2);
+        source.startOn(production);
+        putMany(3);
+        source.compact(source.state().revision());
+
+        BackupHeader next = backUp();
+
+        assertThat(next.getChain()).isEqualTo(3);
+        assertThat(next.getDivergedChain()).isZero();
+    }
+
+    @Test
+    void chainWithTheSourcesRunComesBeforeANewerOneThatItFits() throws IOException {
+        source.put("kept");
+        backUp();
+        ModelledSource.Disk older = source.copyDisk();
+        putMany(3);
+        source.compact(source.state().revision());
+        assertThat(backUp().getChain()).isEqualTo(2);
+        source.startOn(older);
+        source.restart();
+        assertThat(backUp().getChain()).isOne();
+        putMany(20);
+        site.start(member);
+        site.settle(member);
+
+        assertThat(site.files.chains()).hasSize(2);
+    }
+
     private Optional<Doubt> doubtAsPast(Route route, long chain) throws IOException {
         return site.job().proof(route.side()).doubtAsPast(site.files.chain(chain, 0),
                 site.files.chains());

@@ -7,6 +7,7 @@ import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Identities;
+import io.jangada.remote.internal.identity.Kinship;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Changes;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
@@ -49,14 +50,14 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
                         source);
     }
 
-    /* The source may continue an old chain only because a rollback has undone the later ones. */
+    /* The source may fit the first of these chains only because a rollback has undone its successors. A drill's chain is no successor. */
     private ChainEnd withRollbacksIn(List<Chain> chains, Side source) throws IOException {
+        Chain own = chains.getFirst();
         long diverged = divergedChain;
         for (Chain chain : chains) {
-            if (chain.last().map(Segment.Link::header)
-                    .filter(end -> Identities.hasEndpointOf(end, source))
-                    .flatMap(end -> Identities.doubt(end, source)).filter(Doubt::isDivergence)
-                    .isPresent()) {
+            if ((chain.equals(own) || Kinship.of(own, chain).isSameSource())
+                    && chain.last().flatMap(end -> Identities.doubt(end.header(), source))
+                            .filter(Doubt::isDivergence).isPresent()) {
                 diverged = Math.max(diverged, chain.number());
             }
         }
@@ -78,22 +79,26 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
         }
     }
 
-    /*
-     * Clusters with the same flags have the same ID. So a chain with the source's identity comes before a newer one. A chain with its run is
-     * its own, even if the source is now behind that chain.
-     */
+    /* Clusters with the same flags have the same ID. So a chain with the source's run comes first, and then one with its identity. */
     private static Optional<Chain> likeliest(List<Chain> chains, Side source) throws IOException {
         Chain newest = null;
+        Chain alike = null;
         for (Chain chain : chains.reversed()) {
             Optional<BackupHeader> last = chain.last().map(Segment.Link::header)
                     .filter(one -> one.getCluster() == source.clusterId());
-            if (last.isPresent() && (source.hasRunSince(last.get().getRunsList())
-                    || Identities.doubt(last.get(), source).isEmpty())) {
+            if (last.isEmpty()) {
+                continue;
+            }
+            // A VM can return to a run that the chain has left behind.
+            if (source.hasRunSince(last.get().getRunsList()) || chain.first()
+                    .filter(first -> source.hasRunSince(first.header().getRunsList()))
+                    .isPresent()) {
                 return Optional.of(chain);
             }
-            newest = newest == null && last.isPresent() ? chain : newest;
+            newest = newest == null ? chain : newest;
+            alike = alike == null && Identities.doubt(last.get(), source).isEmpty() ? chain : alike;
         }
-        return Optional.ofNullable(newest);
+        return Optional.ofNullable(alike == null ? newest : alike);
     }
 
     private static ChainEnd doubted(Segment.Link last, Doubt doubt) {

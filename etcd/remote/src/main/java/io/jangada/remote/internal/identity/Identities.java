@@ -68,12 +68,6 @@ public final class Identities {
                         .setSource(read(side).toBuilder().addAllEndpoints(moreEndpoints)).build());
     }
 
-    /** Whether {@code header} was recorded at one of the endpoints of {@code side}. */
-    public static boolean hasEndpointOf(BackupHeader header, Side side) {
-        return side.client().endpoints().stream().map(Identities::hash)
-                .anyMatch(header.getSource().getEndpointsList()::contains);
-    }
-
     /** Whether the term or the index of {@code side} is below that in {@code header}. Behind a proxy, the member may only lag. */
     public static boolean hasFallenSince(BackupHeader header, Side side) {
         StatusResponse now = statusFrom(side.revision(), side);
