@@ -62,7 +62,7 @@ public final class HistoryProof {
         this.retries = retries;
     }
 
-    /** Empty if the cluster's next revisions belong to {@code chain}, or if its end is compacted, and nothing shows a rollback or a restart. */
+    /** Empty if the cluster's next revisions belong to {@code chain}, or if its end is compacted without a sign of a rollback. */
     public Optional<Doubt> doubtToAppend(Chain chain) throws IOException {
         return doubt(chain, Identities::doubt, (last, match) -> {
             // A snapshot can be ahead of the segments, and so of their tail.

@@ -78,8 +78,8 @@ public final class PeerSchemes {
     }
 
     /**
-     * Whether the member connects with TLS despite these peer URLs. Up to 0.6.0, operators turned on TLS by restarting all members with other
-     * flags, and left the member list as it was.
+     * Whether the member connects with TLS despite these peer URLs. Up to 0.6.0, operators turned on TLS by restarting all members with
+     * other flags, and left the member list as it was.
      */
     public static boolean overrules(ServerConfig config, List<String> urls) {
         return config.listenPeerUrls().stream().allMatch(ServerUrl::isTls)

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The member m1 of three. A pattern has one letter for each member: {@code s} for https or TLS, {@code p} for plain text, {@code b} for both. */
+/** The member m1 of three. A pattern has one letter for each member: {@code s} for TLS, {@code p} for plain text, {@code b} for both. */
 class PeerSchemesTest {
     private final Path data;
     private final Path directory;
