@@ -5,6 +5,8 @@ output=target/gate/output
 # The module stopwatch adds a line for each test class: elapsed seconds, CPU seconds, name.
 class_times=$PWD/target/gate/classes.tsv
 stage_times=target/gate/stages.tsv
+# The reports of the last run of Maven are newer than this file.
+maven_begun=target/gate/begun
 
 begin_stages() {
   mkdir -p "${output%/*}"
@@ -31,13 +33,13 @@ busy_seconds() {
 # Runs Maven and its shared compiler on a JDK 21 or later. If it fails, prints the causes, and the last lines
 # that each failed test class has logged.
 maven() {
-  local jdk report begun=${output%/*}/begun
+  local jdk report
   jdk=$(home=$PWD && . etcd/cli/src/main/dist/lib/find-java.bash && find_java && echo "$java_home") || return
-  touch "$begun"
+  touch "$maven_begun"
   # If a module has no test to run, Failsafe reports the failures of an earlier run again.
   find . -maxdepth 5 -name failsafe-summary.xml -delete
   JAVA_HOME=$jdk PATH=$jdk/bin:$PATH mvn -B -ntp -Pshared-javac "$@" && return
-  find . -maxdepth 5 -path '*/target/*-reports/*.txt' -newer "$begun" -exec grep -lE '<<< (FAILURE|ERROR)' {} + |
+  find . -maxdepth 5 -path '*/target/*-reports/*.txt' -newer "$maven_begun" -exec grep -lE '<<< (FAILURE|ERROR)' {} + |
     while read -r report; do
       grep -svh $'^\tat ' "${report%.txt}-output.txt" | tail -n 100 || true
       grep -v $'^\tat ' "$report" | head -n 60

@@ -78,15 +78,18 @@ class GateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 0, AreaIT, 0", "2, 1, AreaIT, 1", "0, 0, AreaIT, 1", "2, 0, OtherAreaIT, 1"})
-    void theGatePassesOnlyIfItsOwnTestsRan(int tests, int skipped, String reported, int exitCode)
-            throws Exception {
+    @CsvSource({"2, 0, AreaIT, +1, 0", "2, 1, AreaIT, +1, 1", "0, 0, AreaIT, +1, 1",
+        "2, 0, OtherAreaIT, +1, 1", "2, 0, AreaIT, -1, 1"})
+    void theGatePassesOnlyIfItsOwnTestsRan(int tests, int skipped, String reported,
+            String hoursFromNow, int exitCode) throws Exception {
         Files.writeString(root.resolve("AreaIT.java"), "@Tag(\"gate\") class AreaIT {}");
         Ran.stub(root.resolve("stubs/mvn"),
                 """
-                        echo '[INFO] Tests run: %d, Failures: 0, Errors: 0, Skipped: %d, Time elapsed: 1 s -- in a.%s'
+                        report=target/TEST-a.%s.xml
+                        echo '<testsuite time="1" tests="%d" errors="0" skipped="%d" failures="0">' >$report
+                        touch -d '%s hour' $report
                         """
-                        .formatted(tests, skipped, reported));
+                        .formatted(reported, tests, skipped, hoursFromNow));
 
         Ran ran = run();
 
