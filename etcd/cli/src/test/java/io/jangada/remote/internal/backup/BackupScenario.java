@@ -2,10 +2,13 @@
 package io.jangada.remote.internal.backup;
 
 import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.migrate.Route;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,9 +40,27 @@ abstract class BackupScenario {
         }
     }
 
+    /** Replaces the unused member by an etcd, if the test asks for one. */
+    void use(boolean isEtcd) throws IOException {
+        if (isEtcd) {
+            OneMember etcd = OneMember.etcd(folder);
+            member.close();
+            member = etcd;
+            source = new ModelledSource(member);
+        }
+    }
+
     /** Runs a command until the present is restorable. */
     BackupHeader backUp() {
-        site.start(member);
+        return backUp(member.endpoint());
+    }
+
+    BackupHeader backUp(Route route) {
+        return backUp(route.endpoint());
+    }
+
+    private BackupHeader backUp(String endpoint) {
+        site.start(List.of(endpoint), Fault.NONE);
         BackupHeader report = site.settle(member);
         site.stopAll();
         return report;

@@ -33,7 +33,7 @@ class HistoryProofIT extends BackupScenario {
     @ParameterizedTest
     @EnumSource
     void restartsKeepTheChainAndItsSnapshot(Product product) throws IOException {
-        use(product);
+        use(product == Product.ETCD);
         source.grant(1, ModelledSource.TTL_SECONDS);
         source.txn(List.of(), IntStream.range(0, 60).mapToObj(i -> "k" + i).toList(), 1);
         site.start(member);
@@ -60,7 +60,7 @@ class HistoryProofIT extends BackupScenario {
     @CsvSource({"JANGADA, OTHER_ORIGIN", "ETCD, OTHER_LOG"})
     void copyWithEqualContentIsRefusedAtAnyAddress(Product product, Doubt inPlace)
             throws IOException {
-        use(product);
+        use(product == Product.ETCD);
         putMany("a", 10);
         backUp();
         try (OneMember copy = member.copy(0)) {
@@ -163,15 +163,6 @@ class HistoryProofIT extends BackupScenario {
 
         assertThat(ofEnd.doubt(site.files.chain(1, 0))).isEmpty();
         assertThat(ofOlder.doubt(site.files.chain(1, 0))).contains(Doubt.NOT_COMPARED);
-    }
-
-    private void use(Product product) throws IOException {
-        if (product == Product.ETCD) {
-            OneMember etcd = OneMember.etcd(folder);
-            member.close();
-            member = etcd;
-            source = new ModelledSource(member);
-        }
     }
 
     /* Afterwards the member has no content, but a higher term and index than the chain. */

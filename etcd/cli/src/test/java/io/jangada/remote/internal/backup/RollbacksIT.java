@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.api.internal.BackupHeader;
-import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.identity.Doubt;
@@ -157,8 +156,9 @@ class RollbacksIT extends BackupScenario {
         assertThat(next.getDivergedChain()).isZero();
     }
 
+    /* The disk fits the end of chain 1, but that chain has a successor. */
     @Test
-    void chainWithTheSourcesRunComesBeforeANewerOneThatItFits() throws IOException {
+    void rollbackNeverReopensAFinishedChain() throws IOException {
         source.put("kept");
         backUp();
         ModelledSource.Disk older = source.copyDisk();
@@ -167,12 +167,49 @@ class RollbacksIT extends BackupScenario {
         assertThat(backUp().getChain()).isEqualTo(2);
         source.startOn(older);
         source.restart();
-        assertThat(backUp().getChain()).isOne();
-        putMany(20);
-        site.start(member);
-        site.settle(member);
 
-        assertThat(site.files.chains()).hasSize(2);
+        BackupHeader end = backUp();
+
+        assertThat(end.getChain()).isEqualTo(3);
+        assertThat(end.getDivergedChain()).isEqualTo(2);
+    }
+
+    /* Only chain 1 ends in the run to which the VM returns. */
+    @Test
+    void rollbackToAnEarlierRunIsRecordedAgainstTheNewestChain() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            source.put("kept");
+            backUp(route);
+            ModelledSource.Disk older = source.copyDisk();
+            putMany(3);
+            source.compact(source.state().revision());
+            backUp(route);
+            source.restart();
+            route.showRun(route.run() + 1);
+            assertThat(backUp(route).getChain()).isEqualTo(2);
+            source.startOn(older);
+            route.showRun(route.run() - 1);
+
+            BackupHeader end = backUp(route);
+
+            assertThat(end.getChain()).isEqualTo(3);
+            assertThat(end.getDivergedChain()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void rollbackIsNotRecordedAgainstADrillElsewhere() throws IOException {
+        ModelledSource.Disk older = source.copyDisk();
+        source.put("undone");
+        backUp();
+        try (OneMember copy = member.copy(1_000)) {
+            site.start(copy);
+            assertThat(site.settle(copy).getChain()).isEqualTo(2);
+            site.stopAll();
+        }
+        source.startOn(older);
+
+        assertThat(backUp().getDivergedChain()).isOne();
     }
 
     private Optional<Doubt> doubtAsPast(Route route, long chain) throws IOException {
@@ -285,21 +322,6 @@ class RollbacksIT extends BackupScenario {
             }
         }
         assertThat(site.linesWith("saved a snapshot")).isOne();
-    }
-
-    private void use(boolean isEtcd) throws IOException {
-        if (isEtcd) {
-            member.close();
-            member = OneMember.etcd(folder);
-            source = new ModelledSource(member);
-        }
-    }
-
-    private BackupHeader backUp(Route route) {
-        site.start(List.of(route.endpoint()), Fault.NONE);
-        BackupHeader end = site.settle(member);
-        site.stopAll();
-        return end;
     }
 
     private void putMany(int count) {

@@ -39,6 +39,8 @@ public final class Route implements AutoCloseable {
     private final @Nullable TcpProxy forwarder;
     private final String endpoint;
     private final EtcdClient root;
+    /** Written by the test, read by the forwarder. */
+    private volatile int shownRun = 1;
 
     /** What stands between the two. */
     public enum Kind {
@@ -102,16 +104,31 @@ public final class Route implements AutoCloseable {
         }
     }
 
-    private static void hide(byte[] run, byte[] piece, int count) {
+    private void hide(byte[] run, byte[] piece, int count) {
         byte[] received = Arrays.copyOf(piece, count);
         int at = run.length == 0 ? -1 : Bytes.indexOf(received, run);
         if (at >= 0) {
-            Arrays.fill(piece, at, at + Long.BYTES, (byte) 1);
+            Arrays.fill(piece, at, at + Long.BYTES, (byte) shownRun);
         }
         at = Bytes.indexOf(received, START_TIME);
-        for (int i = at + START_TIME.length; at >= 0 && i < count && piece[i] != '\n'; i++) {
-            piece[i] = '0';
+        int end = at + START_TIME.length;
+        while (at >= 0 && end < count && piece[end] != '\n') {
+            piece[end++] = '0';
         }
+        if (at >= 0 && end < count) {
+            piece[end - 2] += (byte) (shownRun / 10);
+            piece[end - 1] += (byte) (shownRun % 10);
+        }
+    }
+
+    /** The run that a {@link Kind#SAME_RUN} route shows. */
+    public int run() {
+        return shownRun;
+    }
+
+    /** Lets a {@link Kind#SAME_RUN} route show another run, from 1 to 99: a new one for a restart, or an old one for a VM's snapshot. */
+    public void showRun(int run) {
+        shownRun = run;
     }
 
     public String endpoint() {

@@ -7,7 +7,6 @@ import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Identities;
-import io.jangada.remote.internal.identity.Kinship;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Changes;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
@@ -21,16 +20,16 @@ import java.util.Optional;
  * The end of the source's last chain, and whether the source continues it.
  *
  * @param evidence completes the state's meaning; may be empty
- * @param divergedChain for the header of a new chain
+ * @param hasDiverged whether the evidence shows that the source has another history
  */
-record ChainEnd(ChainState state, Segment.Link last, String evidence, long divergedChain) {
+record ChainEnd(ChainState state, Segment.Link last, String evidence, boolean hasDiverged) {
     ChainEnd(ChainState state, Segment.Link last, String evidence) {
-        this(state, last, evidence, last.header().getDivergedChain());
+        this(state, last, evidence, false);
     }
 
     /** Finds the source's chain. A full comparison of the content can take as long as a restore. */
     static ChainEnd find(List<Chain> chains, Side source, Job job) throws IOException {
-        Optional<Chain> own = likeliest(chains, source);
+        Optional<Chain> own = OwnChain.among(chains, source);
         requireNoDenial(own.map(List::of).orElse(chains));
         if (own.isEmpty()) {
             return new ChainEnd(ChainState.NONE,
@@ -38,30 +37,13 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
         }
         Segment.Link last = own.get().last().orElseThrow();
         // A newer chain without an intact segment may be the source's too.
-        ChainEnd end = last.header().getNumber() < own.get().lastNumber()
-                || chains.getLast().isOrphan()
-                        ? new ChainEnd(ChainState.DAMAGED, last, "")
-                        : job.proof(source).doubtToAppend(own.get())
-                                .map(doubt -> doubted(last, doubt))
-                                .orElseGet(() -> proved(last, source, job.settings().clock()));
-        return end.state() == ChainState.CURRENT
-                ? end
-                : end.withRollbacksIn(chains.subList(chains.indexOf(own.get()), chains.size()),
-                        source);
-    }
-
-    /* The source may fit the first of these chains only because a rollback has undone its successors. A drill's chain is no successor. */
-    private ChainEnd withRollbacksIn(List<Chain> chains, Side source) throws IOException {
-        Chain own = chains.getFirst();
-        long diverged = divergedChain;
-        for (Chain chain : chains) {
-            if ((chain.equals(own) || Kinship.of(own, chain).isSameSource())
-                    && chain.last().flatMap(end -> Identities.doubt(end.header(), source))
-                            .filter(Doubt::isDivergence).isPresent()) {
-                diverged = Math.max(diverged, chain.number());
-            }
+        if (last.header().getNumber() < own.get().lastNumber() || chains.getLast().isOrphan()) {
+            return new ChainEnd(ChainState.DAMAGED, last, "",
+                    Identities.doubt(last.header(), source).filter(Doubt::isDivergence)
+                            .isPresent());
         }
-        return new ChainEnd(state, last, evidence, diverged);
+        return job.proof(source).doubtToAppend(own.get()).map(doubt -> doubted(last, doubt))
+                .orElseGet(() -> proved(last, source, job.settings().clock()));
     }
 
     /*
@@ -79,28 +61,6 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
         }
     }
 
-    /* Clusters with the same flags have the same ID. So a chain with the source's run comes first, and then one with its identity. */
-    private static Optional<Chain> likeliest(List<Chain> chains, Side source) throws IOException {
-        Chain newest = null;
-        Chain alike = null;
-        for (Chain chain : chains.reversed()) {
-            Optional<BackupHeader> last = chain.last().map(Segment.Link::header)
-                    .filter(one -> one.getCluster() == source.clusterId());
-            if (last.isEmpty()) {
-                continue;
-            }
-            // A VM can return to a run that the chain has left behind.
-            if (source.hasRunSince(last.get().getRunsList()) || chain.first()
-                    .filter(first -> source.hasRunSince(first.header().getRunsList()))
-                    .isPresent()) {
-                return Optional.of(chain);
-            }
-            newest = newest == null ? chain : newest;
-            alike = alike == null && Identities.doubt(last.get(), source).isEmpty() ? chain : alike;
-        }
-        return Optional.ofNullable(alike == null ? newest : alike);
-    }
-
     private static ChainEnd doubted(Segment.Link last, Doubt doubt) {
         ChainState state = switch (doubt) {
             case OTHER_CLUSTER -> ChainState.NONE;
@@ -108,7 +68,7 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
             default -> ChainState.UNPROVEN;
         };
         return new ChainEnd(state, last, state == ChainState.UNPROVEN ? doubt.text() : "",
-                doubt.isDivergence() ? last.header().getChain() : last.header().getDivergedChain());
+                doubt.isDivergence());
     }
 
     /** The state of a source that has the history up to {@code last}. Reads nothing from DEST. */
@@ -122,6 +82,11 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, long diver
         } catch (NeedsSnapshot gap) {
             return new ChainEnd(ChainState.GAP, last, Calls.text(gap));
         }
+    }
+
+    /** The newest chain from which a new chain has diverged; 0 for none. */
+    long divergedChain() {
+        return hasDiverged ? last.header().getChain() : last.header().getDivergedChain();
     }
 
     /** Why a new chain begins. */

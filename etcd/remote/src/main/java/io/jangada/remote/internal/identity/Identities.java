@@ -39,6 +39,15 @@ public final class Identities {
         return source.build();
     }
 
+    /** The identity of {@code side} now, as a header to compare with those of a chain. */
+    public static BackupHeader present(Side side) {
+        BackupSource source = read(side);
+        // A proxy shows the run of any one member. So another run proves no election, and the content must decide.
+        Set<Long> runs = MemberList.of(side).isOfProxy() ? Set.of() : side.runs();
+        return BackupHeader.newBuilder().setCluster(side.clusterId())
+                .setRevision(source.getRevision()).addAllRuns(runs).setSource(source).build();
+    }
+
     /** Why {@code side} may not be the source of {@code header}. An empty result does not prove equal content. */
     public static Optional<Doubt> doubt(BackupHeader header, Side side) {
         return doubt(header, side, List.of());
@@ -53,19 +62,15 @@ public final class Identities {
         if (side.clusterId() != header.getCluster()) {
             return Optional.of(Doubt.OTHER_CLUSTER);
         }
-        long revision = side.revision();
-        if (revision < header.getRevision()) {
+        if (side.revision() < header.getRevision()) {
             return Optional.of(Doubt.BEHIND); // Even during a run: a VM can return to a snapshot of its memory.
         }
         if (side.hasRunSince(header.getRunsList())) {
             return Optional.empty();
         }
-        // A proxy shows the run of any one member. So another run proves no election, and the content must decide.
-        Set<Long> runs = MemberList.of(side).isOfProxy() ? Set.of() : side.runs();
-        return IdentityRule.doubt(header,
-                BackupHeader.newBuilder().setCluster(side.clusterId()).setRevision(revision)
-                        .addAllRuns(runs)
-                        .setSource(read(side).toBuilder().addAllEndpoints(moreEndpoints)).build());
+        BackupHeader.Builder present = present(side).toBuilder();
+        present.getSourceBuilder().addAllEndpoints(moreEndpoints);
+        return IdentityRule.doubt(header, present.build());
     }
 
     /** Whether the term or the index of {@code side} is below that in {@code header}. Behind a proxy, the member may only lag. */

@@ -5,7 +5,7 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
 import java.io.IOException;
 
-/** How the sources of two chains relate, as far as their headers show. */
+/** How the sources of two chains relate, as far as their headers show. The closest relation comes first. */
 public enum Kinship {
     /** One member ran during both chains, and no comparison has found a difference. */
     SAME_RUN,
@@ -13,10 +13,10 @@ public enum Kinship {
     SAME_IDENTITY,
     /** The source was restored, forced, emptied or rolled back: in place, or in a drill with the same addresses. */
     SAME_ADDRESS,
-    /** The cluster ID, the members or the endpoints differ. */
-    OTHER,
     /** One chain does not identify its source. */
-    UNKNOWN;
+    UNKNOWN,
+    /** The cluster ID, the members or the endpoints differ. */
+    OTHER;
 
     /** Compares the end of {@code older} with the first segment of {@code newer}. */
     public static Kinship of(Chain older, Chain newer) throws IOException {
