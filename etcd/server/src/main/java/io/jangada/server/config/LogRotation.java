@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.config;
 
-import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -29,7 +28,6 @@ public record LogRotation(int megabytesMax, int ageDaysMax, int backupsMax, bool
     private static final Set<String> NO_FILES = Set.of("default", "stderr", "stdout",
             "systemd/journal");
     private static final String FLAG = "--log-rotation-config-json";
-    private static final Gson JSON = new GsonBuilder().setStrictness(Strictness.STRICT).create();
 
     /**
      * The outputs in {@code --log-outputs}, at least one.
@@ -72,7 +70,8 @@ public record LogRotation(int megabytesMax, int ageDaysMax, int backupsMax, bool
     private static LogRotation parse(String text) throws ConfigException {
         JsonObject json;
         try {
-            JsonElement read = JSON.fromJson(text, JsonElement.class);
+            JsonElement read = new GsonBuilder().setStrictness(Strictness.STRICT).create()
+                    .fromJson(text, JsonElement.class);
             if (read == null || !read.isJsonObject()) {
                 throw new ConfigException(FLAG + ": \"" + text + "\" is not a JSON object");
             }

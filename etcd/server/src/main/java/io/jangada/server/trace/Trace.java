@@ -2,6 +2,9 @@
 package io.jangada.server.trace;
 
 import com.google.gson.Gson;
+import com.google.gson.stream.JsonWriter;
+import io.jangada.server.internal.shared.text.JsonOutput;
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -31,7 +34,20 @@ public record Trace(String id, String request, String content, String user, Stri
 
     /** The timeline as JSON. */
     public String json() {
-        return new Gson().toJson(this);
+        return JsonOutput.text(this::writeTo);
+    }
+
+    private void writeTo(JsonWriter json) throws IOException {
+        json.beginObject().name("id").value(id).name("request").value(request)
+                .name("content").value(content).name("user").value(user)
+                .name("member").value(member).name("begun").value(begun)
+                .name("tookNanos").value(tookNanos).name("steps").beginArray();
+        for (Step step : steps) {
+            json.beginObject().name("name").value(step.name()).name("member").value(step.member())
+                    .name("thread").value(step.thread()).name("nanos").value(step.nanos())
+                    .endObject();
+        }
+        json.endArray().endObject();
     }
 
     /**

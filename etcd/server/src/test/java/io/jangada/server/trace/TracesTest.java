@@ -3,6 +3,7 @@ package io.jangada.server.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
 import io.grpc.Status;
 import io.jangada.server.trace.internal.KeptTrace;
 import io.jangada.server.trace.internal.TraceStore;
@@ -56,6 +57,15 @@ class TracesTest {
         assertThat(traces.recent()).hasSize(Traces.KEPT_MAX).first()
                 .isEqualTo(trace(Traces.KEPT_MAX + 4));
         assertThat(traces.slow()).containsExactly(trace(1_000));
+    }
+
+    @Test
+    void aTraceHasTheTextThatGsonWrites() {
+        Trace trace = new Trace("id", "Put", "<b>\"ü\u2028='&", "user", "member", "begun", 7,
+                List.of(new Trace.Step("received", "a", "t", 0),
+                        new Trace.Step("sent", "b", "", 3)));
+
+        assertThat(trace.json()).isEqualTo(new Gson().toJson(trace));
     }
 
     @Test

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.transport;
 
-import com.google.gson.Gson;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -9,6 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.grpc.MethodDescriptor;
+import io.jangada.server.internal.shared.text.JsonOutput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * relies on protobuf's usual encoding: fields in order, and no default values. For one thread at a time.
  */
 public final class JsonPrinter {
-    private static final Gson STRINGS = new Gson();
     private static final int BASE64_GROUP_BYTES = 3;
 
     private final Deque<Level> outer = new ArrayDeque<>();
@@ -165,8 +164,10 @@ public final class JsonPrinter {
                 printValue(field, bytes == 0 ? "\"\"" : "\"", out);
                 base64Bytes = bytes;
             }
-            case STRING -> printValue(field,
-                    STRINGS.toJson(StandardCharsets.UTF_8.decode(take(in, bytes)).toString()), out);
+            case STRING -> {
+                String text = StandardCharsets.UTF_8.decode(take(in, bytes)).toString();
+                printValue(field, JsonOutput.text(json -> json.value(text)), out);
+            }
             default -> {
                 ByteBuffer packed = take(in, bytes);
                 while (packed.hasRemaining()) {
