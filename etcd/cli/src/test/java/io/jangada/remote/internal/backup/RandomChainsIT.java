@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +34,7 @@ class RandomChainsIT extends BackupScenario {
 
     private final List<Machine> saved = new ArrayList<>();
     /** The last state in each of production's chains. */
-    private final Map<Long, SourceState> ends = new TreeMap<>();
+    private final SortedMap<Long, SourceState> ends = new TreeMap<>();
     private SplittableRandom random;
     private int keyCount;
     private int runCount = 1;
@@ -107,7 +107,9 @@ class RandomChainsIT extends BackupScenario {
     }
 
     private void check(Step step, long next) throws IOException {
-        if (step == Step.WRITE || step == Step.RESTART || step == Step.DRILL) {
+        // Once a rollback has led back to an older chain, the source may also fit a newer one.
+        if (step == Step.WRITE || step == Step.DRILL
+                || (step == Step.RESTART && chain == ends.lastKey())) {
             assertThat(next).as("the chain after a harmless step").isEqualTo(chain);
         }
         assertThat(isPast(ends.getOrDefault(next, source.state())))

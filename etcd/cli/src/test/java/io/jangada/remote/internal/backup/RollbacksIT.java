@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.identity.Doubt;
@@ -197,6 +198,32 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
+    /* The source also has the past of chain 2, which a rollback began. But it has the run of chain 1. */
+    @Test
+    void writerStaysWithItsChainBesideANewerOneThatFits() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            ModelledSource.Disk older = source.copyDisk();
+            putMany(5);
+            backUp(route);
+            source.restart();
+            ModelledSource.Disk newer = source.copyDisk();
+            source.startOn(older);
+            route.showRun(route.run() + 1);
+            assertThat(backUp(route).getChain()).isEqualTo(2);
+            source.startOn(newer);
+            route.showRun(route.run() - 1);
+            site.schedule(Duration.ofMillis(100), BackupSite.NEVER);
+
+            site.start(List.of(route.endpoint()), Fault.NONE);
+
+            site.await("three more snapshots", () -> {
+                source.put("busy");
+                assertThat(site.linesWith("continuing chain")).isLessThan(2);
+                return site.linesWith("saved a snapshot") >= 5;
+            });
+        }
+    }
+
     @Test
     void rollbackIsNotRecordedAgainstADrillElsewhere() throws IOException {
         ModelledSource.Disk older = source.copyDisk();
@@ -231,6 +258,8 @@ class RollbacksIT extends BackupScenario {
                     Duration.ofHours(1))) {
                 command.round();
                 source.startOn(older);
+                // With etcd 3.7, the Raft index would be lower, and show the rollback first.
+                IntStream.range(1, 20).forEach(id -> source.grant(id, ModelledSource.TTL_SECONDS));
                 source.put("kept");
                 member.put("heartbeat", "");
                 long revision = member.put("later", "");

@@ -251,17 +251,23 @@ final class Upkeep implements AutoCloseable {
         if (!chains.isEmpty() && chains.getLast().isOrphan()) {
             return true; // No intact segment shows its owner, and a restore would take it for the latest.
         }
-        HistoryProof proof = new HistoryProof(source.side(), job.files(), job.settings().tempDir());
-        for (Chain newer : chains) {
-            Optional<Doubt> doubt = proof.doubtToAppend(newer);
-            if (doubt.isEmpty()) {
-                return true;
-            }
-            if (doubt.get() != Doubt.NO_SNAPSHOT) { // A new chain's snapshot may still arrive.
-                source.checkedChain = newer.number();
+        return (!chains.isEmpty() && continuesOneOf(chains, source))
+                || (newest.getChain() == last.getChain() && newest.getNumber() > last.getNumber());
+    }
+
+    /* Only the chain that the command would choose next counts. For any other one, it would leave its chain and return, for ever. */
+    private boolean continuesOneOf(List<Chain> newer, Connection source) throws IOException {
+        Optional<Chain> own = OwnChain.among(job.files().chains(), source.side())
+                .filter(chain -> chain.number() >= newer.getFirst().number());
+        if (own.isPresent()) {
+            Optional<Doubt> doubt = new HistoryProof(source.side(), job.files(),
+                    job.settings().tempDir()).doubtToAppend(own.get());
+            if (doubt.isEmpty() || doubt.get() == Doubt.NO_SNAPSHOT) {
+                return doubt.isEmpty(); // A new chain's snapshot may still arrive.
             }
         }
-        return newest.getChain() == last.getChain() && newest.getNumber() > last.getNumber();
+        source.checkedChain = newer.getLast().number();
+        return false;
     }
 
     private void takeSnapshot(Segment.Link last, Map<Long, Long> leases, Connection source)
