@@ -13,7 +13,10 @@ import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLDistPoint;
 import org.bouncycastle.asn1.x509.CertificatePolicies;
+import org.bouncycastle.asn1.x509.DistributionPoint;
+import org.bouncycastle.asn1.x509.DistributionPointName;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -51,6 +54,11 @@ record Trait(String name, Extension extension, boolean needsNewGo) {
             of("policy with a qualifier", Extension.certificatePolicies,
                     new CertificatePolicies(new PolicyInformation(UNKNOWN,
                             new DERSequence(new PolicyQualifierInfo("http://example.com/cps"))))),
+            of("names its CRL", Extension.cRLDistributionPoints,
+                    new CRLDistPoint(new DistributionPoint[]{new DistributionPoint(
+                            new DistributionPointName(new GeneralNames(
+                                    new GeneralName(URI, "http://example.com/crl"))),
+                            null, null)})),
             of("unknown extension", UNKNOWN, DERNull.INSTANCE).optional(),
             of("names an earlier certificate of its issuer", Extension.authorityKeyIdentifier,
                     new AuthorityKeyIdentifier(new byte[]{1},

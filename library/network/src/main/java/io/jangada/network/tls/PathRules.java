@@ -85,6 +85,7 @@ record PathRules(TrustedPaths.Role role, Instant now) {
             parameters.setRevocationEnabled(false);
             parameters.setPolicyQualifiersRejected(false);
             parameters.setDate(Date.from(now));
+            parameters.addCertPathChecker(new IgnoredExtensions());
             CertPathValidator.getInstance("PKIX").validate(
                     CertificateFactory.getInstance("X.509").generateCertPath(links), parameters);
         } catch (GeneralSecurityException | UnsupportedOperationException invalid) {
