@@ -5,6 +5,7 @@ import io.jangada.api.membership.Member;
 import io.jangada.server.error.EtcdError;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
@@ -104,12 +105,14 @@ record ClusterRules(boolean isStrict, int learnersMax) {
                 : Optional.empty();
     }
 
-    /* An operator who changes a scheme may give the wrong ID. The update would then cut off two members, because a port has one scheme. */
+    /* A port has one scheme. An operator who changes it may give the wrong ID, or keep the old URL, and would cut off members. */
     private static Optional<EtcdError> uniqueAddresses(ClusterChange.Update update,
             List<Member> members) {
         List<String> wanted = update.peerUrls().texts().stream().map(ClusterRules::withoutScheme)
                 .toList();
-        return urlsOfOthers(update.id(), members).map(ClusterRules::withoutScheme)
+        boolean hasTwoSchemes = Set.copyOf(wanted).size() < Set.copyOf(update.peerUrls().texts())
+                .size();
+        return hasTwoSchemes || urlsOfOthers(update.id(), members).map(ClusterRules::withoutScheme)
                 .anyMatch(wanted::contains)
                         ? Optional.of(EtcdError.PEER_URL_EXISTS)
                         : Optional.empty();

@@ -87,6 +87,15 @@ class ClusterRulesTest {
     }
 
     @Test
+    void anUpdateGivesNoAddressTwoSchemes() {
+        started(1, 2, 3);
+        PeerUrls both = PeerUrls.parse(List.of(url(1), url(1).replace("http:", "https:")));
+
+        assertThat(refusal(STRICT, new ClusterChange.Update(1, both)))
+                .contains(EtcdError.PEER_URL_EXISTS);
+    }
+
+    @Test
     void duplicateIdsAndUrlsAreRefused() {
         started(1, 2, 3);
         assertThat(refusal(STRICT, add(2, false))).contains(EtcdError.MEMBER_EXISTS);

@@ -346,7 +346,7 @@ final class Dialer {
                 boolean mute = reason.equals(Connection.CLOSED_BY_OTHER) && !isTls;
                 dialing.reasons.add(remote + ": " + reason
                         + (mute
-                                ? " without a response: it may want TLS, which this member does not use"
+                                ? " without a response: it may want TLS, but this member connected in plain text"
                                 : ""));
                 dialing.next();
             }

@@ -179,7 +179,8 @@ public final class PeerSchemes {
                 "this member connects to all peers " + mode
                         + " until all URLs agree. If that member listens "
                         + mode
-                        + " too, correct its URLs with etcdctl member update, before you add or replace a member");
+                        + " too, correct its URLs with etcdctl member update, before you add or replace a member."
+                        + " Otherwise this member cannot reach it, so change its scheme next, and stop no other member first");
     }
 
     /* After a failure, the next start takes the URLs from the state again. */
