@@ -14,6 +14,7 @@ import io.jangada.remote.internal.identity.Kinship;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.migrate.Route;
 import io.jangada.remote.internal.reader.Download;
+import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
@@ -221,6 +222,92 @@ class RollbacksIT extends BackupScenario {
                 assertThat(site.linesWith("continuing chain")).isLessThan(2);
                 return site.linesWith("saved a snapshot") >= 5;
             });
+        }
+    }
+
+    /* The source fits chain 1, whose end it has compacted. But chain 2 is its past. */
+    @Test
+    void secondRollbackIsRecordedAgainstTheSecondChain() throws IOException {
+        ModelledSource.Disk first = source.copyDisk();
+        source.put("undone");
+        backUp();
+        source.startOn(first);
+        backUp();
+        putMany(9);
+        backUp();
+        source.compact(source.state().revision());
+        ModelledSource.Disk second = source.copyDisk();
+        putMany(5);
+        assertThat(backUp().getChain()).isEqualTo(2);
+        source.startOn(second);
+
+        assertThat(backUp().getDivergedChain()).isEqualTo(2);
+    }
+
+    /* Chain 2 looks like production after a restart. */
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 3"})
+    void productionKeepsItsPeriodAfterADrillOnAClone(boolean hasKeptRunning, long chain)
+            throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            source.put("kept");
+            backUp(route);
+            ModelledSource.Disk production = source.copyDisk();
+            route.showRun(2);
+            putMany(3);
+            source.compact(source.state().revision());
+            site.schedule(BackupSite.NEVER, Duration.ofHours(1));
+            assertThat(backUp(route).getChain()).isEqualTo(2);
+            source.startOn(production);
+            route.showRun(hasKeptRunning ? 1 : 3);
+
+            site.start(List.of(route.endpoint()), Fault.NONE, new BackupSettings(BackupSite.LAG,
+                    BackupSite.NEVER, Optional.empty(), 0, folder, site.clock));
+
+            BackupHeader end = site.settle(member);
+            assertThat(end.getChain()).isEqualTo(chain);
+            assertThat(end.getRetention().getKeepMillis()).isEqualTo(BackupSite.NEVER.toMillis());
+        }
+    }
+
+    /* Production's term and index also fit the drill's chain. */
+    @Test
+    void etcdReturnsToItsChainAfterADrillAtTheSameAddress() throws IOException {
+        use(true);
+        source.put("kept");
+        source.restart();
+        backUp();
+        ModelledSource.Disk production = source.copyDisk();
+        BackupSite.Restored end = site.restore(new Moment.Latest(), 0);
+        source.restore(end.file(), end.state(), 0);
+        source.put("drill");
+        assertThat(backUp().getChain()).isEqualTo(2);
+        source.startOn(production);
+        putMany(9);
+
+        assertThat(backUp().getChain()).isOne();
+    }
+
+    /* Only the connection shows a run, and it must not hide the newer chain. */
+    @Test
+    void sourceWithoutAStartTimeFindsItsNewerChain() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            route.showRun(0);
+            backUp(route);
+            Side side = route.side();
+            try (SteppedRecorder suspended = new SteppedRecorder(site, side, Duration.ofHours(1))) {
+                suspended.round();
+                suspended.recorder.markStop();
+                suspended.recorder.store();
+                putMany(3);
+                source.compact(source.state().revision());
+                assertThat(backUp(route).getChain()).isEqualTo(2);
+                List<Chain> chains = site.files.chains();
+
+                assertThat(side.isConnectedSince(
+                        chains.getFirst().last().orElseThrow().header().getRunsList())).isTrue();
+                assertThat(new Candidates(chains, side).all()).containsExactly(chains.getLast());
+            }
         }
     }
 

@@ -115,7 +115,9 @@ public final class Route implements AutoCloseable {
         while (at >= 0 && end < count && piece[end] != '\n') {
             piece[end++] = '0';
         }
-        if (at >= 0 && end < count) {
+        if (at >= 0 && shownRun == 0) {
+            piece[at + 1] = 'x';
+        } else if (at >= 0 && end < count) {
             piece[end - 2] += (byte) (shownRun / 10);
             piece[end - 1] += (byte) (shownRun % 10);
         }
@@ -126,7 +128,7 @@ public final class Route implements AutoCloseable {
         return shownRun;
     }
 
-    /** Lets a {@link Kind#SAME_RUN} route show another run, from 1 to 99: a new one for a restart, or an old one for a VM's snapshot. */
+    /** Lets a {@link Kind#SAME_RUN} route show a run up to 99: a new one for a restart, an old one for a VM's snapshot, or 0 for none. */
     public void showRun(int run) {
         shownRun = run;
     }

@@ -29,7 +29,8 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, boolean ha
 
     /** Finds the source's chain. A full comparison of the content can take as long as a restore. */
     static ChainEnd find(List<Chain> chains, Side source, Job job) throws IOException {
-        Optional<Chain> own = OwnChain.among(chains, source);
+        Candidates candidates = new Candidates(chains, source);
+        Optional<Chain> own = candidates.first();
         requireNoDenial(own.map(List::of).orElse(chains));
         if (own.isEmpty()) {
             return new ChainEnd(ChainState.NONE,
@@ -37,13 +38,21 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, boolean ha
         }
         Segment.Link last = own.get().last().orElseThrow();
         // A newer chain without an intact segment may be the source's too.
-        if (last.header().getNumber() < own.get().lastNumber() || chains.getLast().isOrphan()) {
+        if (!own.get().hasIntactEnd() || chains.getLast().isOrphan()) {
             return new ChainEnd(ChainState.DAMAGED, last, "",
                     Identities.doubt(last.header(), source).filter(Doubt::isDivergence)
                             .isPresent());
         }
-        return job.proof(source).doubtToAppend(own.get()).map(doubt -> doubted(last, doubt))
-                .orElseGet(() -> proved(last, source, job.settings().clock()));
+        Optional<Doubt> doubt = job.proof(source).doubtToAppend(own.get());
+        if (doubt.isEmpty()) {
+            return proved(last, source, job.settings().clock());
+        }
+        for (Chain other : candidates.others(own.get())) {
+            if (job.proof(source).doubtToAppend(other).isEmpty()) {
+                return proved(other.last().orElseThrow(), source, job.settings().clock());
+            }
+        }
+        return doubted(last, doubt.get());
     }
 
     /*

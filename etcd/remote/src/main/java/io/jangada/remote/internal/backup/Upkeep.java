@@ -255,18 +255,22 @@ final class Upkeep implements AutoCloseable {
                 || (newest.getChain() == last.getChain() && newest.getNumber() > last.getNumber());
     }
 
-    /* Only the chain that the command would choose next counts. For any other one, it would leave its chain and return, for ever. */
+    /* Only candidates count. For any other chain, the command would leave its own and return, for ever. */
     private boolean continuesOneOf(List<Chain> newer, Connection source) throws IOException {
-        Optional<Chain> own = OwnChain.among(job.files().chains(), source.side())
-                .filter(chain -> chain.number() >= newer.getFirst().number());
-        if (own.isPresent()) {
-            Optional<Doubt> doubt = new HistoryProof(source.side(), job.files(),
-                    job.settings().tempDir()).doubtToAppend(own.get());
-            if (doubt.isEmpty() || doubt.get() == Doubt.NO_SNAPSHOT) {
-                return doubt.isEmpty(); // A new chain's snapshot may still arrive.
+        HistoryProof proof = new HistoryProof(source.side(), job.files(), job.settings().tempDir());
+        boolean mayGetSnapshot = false;
+        for (Chain candidate : new Candidates(job.files().chains(), source.side()).all()) {
+            if (candidate.number() >= newer.getFirst().number()) {
+                Optional<Doubt> doubt = proof.doubtToAppend(candidate);
+                if (doubt.isEmpty()) {
+                    return true;
+                }
+                mayGetSnapshot |= doubt.get() == Doubt.NO_SNAPSHOT;
             }
         }
-        source.checkedChain = newer.getLast().number();
+        if (!mayGetSnapshot) {
+            source.checkedChain = newer.getLast().number();
+        }
         return false;
     }
 

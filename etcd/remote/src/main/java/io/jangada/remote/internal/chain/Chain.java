@@ -249,10 +249,15 @@ public final class Chain {
 
     /** Why the destination denies reading the last segment, if it does. An archived segment does not count. */
     public Optional<DamagedFileException> denialOfEnd() throws IOException {
-        return last().filter(end -> end.header().getNumber() == lastNumber()).isPresent()
+        return hasIntactEnd()
                 ? Optional.empty()
                 : damageOf(segment(lastNumber()))
                         .filter(one -> one.isUnreadable() && !one.isArchived());
+    }
+
+    /** Whether the newest segment is present and intact. */
+    public boolean hasIntactEnd() throws IOException {
+        return last().filter(end -> end.header().getNumber() == lastNumber()).isPresent();
     }
 
     /** Whether no intact segment shows the chain's source. A chain that this user may not read can be intact. */

@@ -5,7 +5,7 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
 import java.io.IOException;
 
-/** How the sources of two chains relate, as far as their headers show. The closest relation comes first. */
+/** How the sources of two chains relate, as far as their headers show. */
 public enum Kinship {
     /** One member ran during both chains, and no comparison has found a difference. */
     SAME_RUN,
@@ -13,10 +13,10 @@ public enum Kinship {
     SAME_IDENTITY,
     /** The source was restored, forced, emptied or rolled back: in place, or in a drill with the same addresses. */
     SAME_ADDRESS,
-    /** One chain does not identify its source. */
-    UNKNOWN,
     /** The cluster ID, the members or the endpoints differ. */
-    OTHER;
+    OTHER,
+    /** One chain does not identify its source. */
+    UNKNOWN;
 
     /** Compares the end of {@code older} with the first segment of {@code newer}. */
     public static Kinship of(Chain older, Chain newer) throws IOException {
@@ -42,6 +42,12 @@ public enum Kinship {
             case OTHER_CLUSTER, OTHER_MEMBERS, OTHER_ENDPOINTS -> OTHER;
             default -> doubt.isDivergence() ? SAME_ADDRESS : UNKNOWN;
         }).orElse(hasDiverged ? SAME_ADDRESS : alike);
+    }
+
+    /** Whether the source of {@code later} may be that of {@code earlier}, on the same disks or on older ones. */
+    public static boolean mayBeRollback(BackupHeader earlier, BackupHeader later) {
+        return IdentityRule.doubt(earlier, later)
+                .filter(doubt -> doubt != Doubt.BEHIND && doubt != Doubt.OTHER_LOG).isEmpty();
     }
 
     /** Whether the chains identify their sources, and show no difference between them. */

@@ -70,7 +70,7 @@ public final class Lineage {
                 .filter(chain -> sameSource.isEmpty() || sameSource.contains(chain.number()))
                 .toList();
         List<ChainFacts> candidates = closest.stream()
-                .filter(chain -> successor(chain.number())
+                .filter(chain -> sameSource.isEmpty() || successor(chain.number())
                         .filter(next -> closest.contains(next) && hasSameSource(chain, next))
                         .isEmpty())
                 .toList();
