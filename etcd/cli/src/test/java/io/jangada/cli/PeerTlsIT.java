@@ -106,6 +106,29 @@ class PeerTlsIT {
         assertThat(logs()).contains(WRONG_URL).doesNotContainPattern(WRONG_TRANSPORT);
     }
 
+    /* The remedy in docs/upgrading.md. */
+    @Test
+    void restartOfAllAfterOneUpdateCanBeUndone() throws Exception {
+        found(Release.THIS_BUILD, "http");
+        Member updated = members.getFirst();
+        update(updated, "https");
+        for (Member member : members) {
+            awaitUrl(member, updated.peerUrl("https"));
+        }
+        members.forEach(Member::stop);
+        for (Member member : members) {
+            member.start(Release.THIS_BUILD, "https");
+        }
+        updated.process.says("it may want TLS");
+
+        for (Member plain : members.subList(1, 3)) {
+            plain.process.kill();
+            plain.start(Release.THIS_BUILD, "http");
+        }
+
+        members.forEach(member -> member.process.awaitReady());
+    }
+
     @Test
     void lateMemberKeepsTlsWhileTheOperatorCorrectsTheUrls() throws Exception {
         found(Release.THIS_BUILD, "http");
@@ -156,9 +179,13 @@ class PeerTlsIT {
 
     private void update(Member member, String scheme) {
         update(id(member), member.peerUrl(scheme));
-        Cluster.await("the new URL at its member", 120,
+        awaitUrl(member, member.peerUrl(scheme));
+    }
+
+    private static void awaitUrl(Member member, String peerUrl) {
+        Cluster.await(peerUrl + " in the list of " + member.urls.name(), 120,
                 () -> Program.here("--endpoints", member.urls.endpoint(), "member", "list").output()
-                        .contains(member.peerUrl(scheme)));
+                        .contains(peerUrl));
     }
 
     private void update(String id, String peerUrl) {

@@ -55,7 +55,7 @@ record Candidates(List<Chain> chains, Side source) {
                 open.add(chain);
             }
         }
-        return open;
+        return List.copyOf(open);
     }
 
     /** The {@link #first} candidate, and the {@link #others}. */
