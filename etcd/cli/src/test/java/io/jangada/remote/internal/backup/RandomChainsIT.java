@@ -35,7 +35,7 @@ class RandomChainsIT extends BackupScenario {
     private final List<Machine> saved = new ArrayList<>();
     /** The last state in each of production's chains. */
     private final SortedMap<Long, SourceState> ends = new TreeMap<>();
-    private SplittableRandom random;
+    private SplittableRandom random = new SplittableRandom(0);
     private int keyCount;
     private int runCount = 1;
     private long chain;
