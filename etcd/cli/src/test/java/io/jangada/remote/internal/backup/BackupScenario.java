@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.migrate.OneMember;
@@ -8,6 +10,7 @@ import io.jangada.remote.internal.migrate.Route;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +67,19 @@ abstract class BackupScenario {
         BackupHeader report = site.settle(member);
         site.stopAll();
         return report;
+    }
+
+    /** Lowers the retention period, and checks that pruning leaves no loss behind. */
+    void pruneAndVerify(Route route) throws IOException {
+        site.schedule(Duration.ofMillis(200), Duration.ofMillis(400));
+        site.start(List.of(route.endpoint()), Fault.NONE);
+        site.await("pruning", () -> {
+            source.put("busy");
+            return site.linesWith("deleted the old") > 2;
+        });
+        site.stopAll();
+
+        assertThat(site.verify()).isEmpty();
     }
 
     static Moment timeOf(BackupHeader report) {

@@ -3,16 +3,15 @@ package io.jangada.remote.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.migrate.Route;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -60,7 +59,7 @@ class RandomChainsIT extends BackupScenario {
                 assertThat(site.restore(new Moment.Latest(), end.getKey()).state())
                         .as("chain %d", end.getKey()).isEqualTo(end.getValue());
             }
-            requireOrderlyPruning(route);
+            pruneAndVerify(route);
         } catch (AssertionError | RuntimeException failed) {
             throw new AssertionError("seed " + seed + ": " + failed + "\n" + site, failed);
         }
@@ -108,8 +107,8 @@ class RandomChainsIT extends BackupScenario {
 
     private void check(Step step, long next) throws IOException {
         // Once a rollback has led back to an older chain, the source may also fit a newer one.
-        if (step == Step.WRITE || step == Step.DRILL
-                || (step == Step.RESTART && chain == ends.lastKey())) {
+        if (Set.of(Step.WRITE, Step.DRILL, Step.RESTART).contains(step)
+                && chain == ends.lastKey()) {
             assertThat(next).as("the chain after a harmless step").isEqualTo(chain);
         }
         assertThat(isPast(ends.getOrDefault(next, source.state())))
@@ -132,18 +131,6 @@ class RandomChainsIT extends BackupScenario {
             site.note("  copy " + saved.size() + " has run " + route.run());
             saved.add(new Machine(source.copyDisk(), route.run()));
         }
-    }
-
-    private void requireOrderlyPruning(Route route) throws IOException {
-        site.schedule(Duration.ofMillis(200), Duration.ofMillis(400));
-        site.start(List.of(route.endpoint()), Fault.NONE);
-        site.await("pruning", () -> {
-            put(1);
-            return site.linesWith("deleted the old") > 2;
-        });
-        site.stopAll();
-
-        assertThat(site.verify()).isEmpty();
     }
 
     private Optional<SourceState> latestWithoutChoice() throws IOException {

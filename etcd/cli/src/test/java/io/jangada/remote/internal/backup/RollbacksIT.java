@@ -158,22 +158,44 @@ class RollbacksIT extends BackupScenario {
         assertThat(next.getDivergedChain()).isZero();
     }
 
-    /* The disk fits the end of chain 1, but that chain has a successor. */
+    /* The disk fits the end of chain 1. If chain 2 shares no run with it, chain 2 may be a clone's. */
+    @ParameterizedTest
+    @CsvSource({"1, 3", "2, 1"})
+    void rollbackReopensNoChainWithAProvenSuccessor(int secondRun, long chain) throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            source.put("kept");
+            backUp(route);
+            ModelledSource.Disk older = source.copyDisk();
+            route.showRun(secondRun);
+            putMany(3);
+            source.compact(source.state().revision());
+            assertThat(backUp(route).getChain()).isEqualTo(2);
+            source.startOn(older);
+            source.restart();
+            route.showRun(3);
+
+            assertThat(backUp(route).getChain()).isEqualTo(chain);
+            pruneAndVerify(route);
+        }
+    }
+
+    /* Each connection reaches another member, so each chain knows only one of the runs. */
     @Test
-    void rollbackNeverReopensAFinishedChain() throws IOException {
-        source.put("kept");
-        backUp();
-        ModelledSource.Disk older = source.copyDisk();
-        putMany(3);
-        source.compact(source.state().revision());
-        assertThat(backUp().getChain()).isEqualTo(2);
-        source.startOn(older);
-        source.restart();
+    void balancerLeadsBackToNoEarlierChain() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            source.put("kept");
+            backUp(route);
+            putMany(3);
+            source.compact(source.state().revision());
+            for (int run : List.of(2, 1, 2, 1)) {
+                source.restart(); // One member must have a new term for each run that it shows.
+                route.showRun(run);
+                source.put("again");
 
-        BackupHeader end = backUp();
-
-        assertThat(end.getChain()).isEqualTo(3);
-        assertThat(end.getDivergedChain()).isEqualTo(2);
+                assertThat(backUp(route).getChain()).isEqualTo(2);
+            }
+            assertThat(site.latest()).isEqualTo(source.state());
+        }
     }
 
     /* Only chain 1 ends in the run to which the VM returns. */
@@ -199,9 +221,9 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
-    /* The source also has the past of chain 2, which a rollback began. But it has the run of chain 1. */
+    /* The source has the run of chain 1, and also the past of chain 2, which a rollback began. */
     @Test
-    void writerStaysWithItsChainBesideANewerOneThatFits() throws IOException {
+    void writerSettlesOnOneOfTwoChainsThatFit() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk older = source.copyDisk();
             putMany(5);
@@ -219,7 +241,7 @@ class RollbacksIT extends BackupScenario {
 
             site.await("three more snapshots", () -> {
                 source.put("busy");
-                assertThat(site.linesWith("continuing chain")).isLessThan(2);
+                assertThat(site.linesWith("continuing chain")).isLessThan(3);
                 return site.linesWith("saved a snapshot") >= 5;
             });
         }
@@ -246,8 +268,9 @@ class RollbacksIT extends BackupScenario {
 
     /* Chain 2 looks like production after a restart. */
     @ParameterizedTest
-    @CsvSource({"true, 1", "false, 3"})
-    void productionKeepsItsPeriodAfterADrillOnAClone(boolean hasKeptRunning, long chain)
+    @CsvSource({"true, false, 1", "false, false, 1", "true, true, 3"})
+    void productionKeepsItsPeriodAfterADrillOnAClone(boolean hasKeptRunning, boolean hasGap,
+            long chain)
             throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             source.put("kept");
@@ -260,6 +283,10 @@ class RollbacksIT extends BackupScenario {
             assertThat(backUp(route).getChain()).isEqualTo(2);
             source.startOn(production);
             route.showRun(hasKeptRunning ? 1 : 3);
+            if (hasGap) {
+                putMany(2);
+                source.compact(source.state().revision());
+            }
 
             site.start(List.of(route.endpoint()), Fault.NONE, new BackupSettings(BackupSite.LAG,
                     BackupSite.NEVER, Optional.empty(), 0, folder, site.clock));
@@ -306,7 +333,7 @@ class RollbacksIT extends BackupScenario {
 
                 assertThat(side.isConnectedSince(
                         chains.getFirst().last().orElseThrow().header().getRunsList())).isTrue();
-                assertThat(new Candidates(chains, side).all()).containsExactly(chains.getLast());
+                assertThat(new Candidates(chains, side).first()).contains(chains.getLast());
             }
         }
     }

@@ -4,99 +4,72 @@ package io.jangada.remote.internal.backup;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.history.HistoryProof;
+import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.identity.Kinship;
 import io.jangada.remote.internal.reader.Side;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
- * The chains that a source may continue, by their headers alone. Clusters with the same flags have the same ID, so DEST may also hold a
- * drill's chains. The source continues the first candidate whose content it has. Otherwise a new chain follows the {@link #first} one.
+ * The chains that a source may continue. That is usually the newest one. But clusters with the same flags have the same ID, so DEST may also
+ * hold a drill's chains.
  *
  * @param chains the oldest first
  */
 record Candidates(List<Chain> chains, Side source) {
 
     /**
-     * The last chain of a member's present run. Without one, the newest chain to which the source belongs if it was rolled back. Empty if no
-     * chain of its cluster ID has an intact segment.
+     * The newest chain that the source has written, or from which a rollback may have led to it. Without one, the newest of its cluster ID.
+     * Empty if none of those has an intact segment.
      */
     Optional<Chain> first() throws IOException {
-        List<Chain> ofCluster = new ArrayList<>();
+        Optional<Chain> newest = Optional.empty();
         for (Chain chain : chains.reversed()) {
-            if (isOfCluster(chain)) {
-                if (hasRun(chain)) {
-                    return Optional.of(lastOfRun(chain));
+            if (isOpen(chain)) {
+                if (source.hasRunSince(end(chain).getRunsList())
+                        || Kinship.mayBeRollback(end(chain), Identities.present(source))) {
+                    return Optional.of(chain);
                 }
-                ofCluster.add(chain);
+                newest = newest.or(() -> Optional.of(chain));
             }
         }
-        BackupHeader present = Identities.present(source);
-        for (Chain chain : ofCluster) {
-            if (Kinship.mayBeRollback(end(chain), present)) {
+        return newest;
+    }
+
+    /** The newest chain before {@code first} whose content the source has, although there is a {@code doubt} about the first one. */
+    Optional<Chain> fallback(Chain first, Doubt doubt, HistoryProof proof) throws IOException {
+        for (Chain chain : chains.subList(0, chains.indexOf(first)).reversed()) {
+            if (isOpen(chain) && chain.hasIntactEnd() && mayReturnTo(chain, doubt)
+                    && proof.doubtToAppend(chain).isEmpty()) {
                 return Optional.of(chain);
             }
         }
-        return ofCluster.stream().findFirst();
+        return Optional.empty();
     }
 
-    /** The intact chains before {@code first} that no chain has succeeded, the newest first. Production may return to one after a drill. */
-    List<Chain> others(Chain first) throws IOException {
-        if (hasRun(first)) {
-            return List.of();
-        }
-        List<Chain> open = new ArrayList<>();
-        for (Chain chain : chains.subList(0, chains.indexOf(first)).reversed()) {
-            if (isOfCluster(chain) && chain.hasIntactEnd() && !hasSuccessor(chain)) {
-                open.add(chain);
-            }
-        }
-        return List.copyOf(open);
+    /* A successor without a common run may be a clone's. Returning from it must not hide a rollback behind a gap. */
+    private boolean mayReturnTo(Chain chain, Doubt doubt) throws IOException {
+        return !hasSuccessor(chain, Kinship::isSameSource)
+                || (doubt.isDivergence() && source.compactRevision() <= end(chain).getRevision());
     }
 
-    /** The {@link #first} candidate, and the {@link #others}. */
-    List<Chain> all() throws IOException {
-        Optional<Chain> first = first();
-        return first.isEmpty()
-                ? List.of()
-                : Stream.concat(first.stream(), others(first.get()).stream()).toList();
+    /* A common run proves the successor, so retention would treat both chains as one. */
+    private boolean isOpen(Chain chain) throws IOException {
+        return chain.last().filter(end -> end.header().getCluster() == source.clusterId())
+                .isPresent() && !hasSuccessor(chain, Kinship.SAME_RUN::equals);
     }
 
-    /* A VM can return to a run that the next chain has left behind. */
-    private Chain lastOfRun(Chain chain) throws IOException {
-        Chain last = chain;
-        for (Chain later : laterThan(chain)) {
-            last = Kinship.of(last, later) == Kinship.SAME_RUN ? later : last;
-        }
-        return last;
-    }
-
-    private boolean hasSuccessor(Chain chain) throws IOException {
-        for (Chain later : laterThan(chain)) {
-            if (Kinship.of(chain, later).isSameSource()) {
+    private boolean hasSuccessor(Chain chain, Predicate<Kinship> counts) throws IOException {
+        for (Chain later : chains.subList(chains.indexOf(chain) + 1, chains.size())) {
+            if (counts.test(Kinship.of(chain, later))) {
                 return true;
             }
         }
         return false;
-    }
-
-    private List<Chain> laterThan(Chain chain) {
-        return chains.subList(chains.indexOf(chain) + 1, chains.size());
-    }
-
-    private boolean isOfCluster(Chain chain) throws IOException {
-        return chain.last().filter(end -> end.header().getCluster() == source.clusterId())
-                .isPresent();
-    }
-
-    /* The connection's own run does not count, so the candidates are the same after a reconnection. */
-    private boolean hasRun(Chain chain) throws IOException {
-        return source.hasRunSince(end(chain).getRunsList().stream()
-                .filter(run -> !source.isConnectedSince(List.of(run))).toList());
     }
 
     private static BackupHeader end(Chain chain) throws IOException {

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.identity.Doubt;
 import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.reader.Calls;
@@ -43,16 +44,14 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, boolean ha
                     Identities.doubt(last.header(), source).filter(Doubt::isDivergence)
                             .isPresent());
         }
-        Optional<Doubt> doubt = job.proof(source).doubtToAppend(own.get());
-        if (doubt.isEmpty()) {
-            return proved(last, source, job.settings().clock());
-        }
-        for (Chain other : candidates.others(own.get())) {
-            if (job.proof(source).doubtToAppend(other).isEmpty()) {
-                return proved(other.last().orElseThrow(), source, job.settings().clock());
-            }
-        }
-        return doubted(last, doubt.get());
+        HistoryProof proof = job.proof(source);
+        Optional<Doubt> doubt = proof.doubtToAppend(own.get());
+        Optional<Chain> past = doubt.isEmpty()
+                ? own
+                : candidates.fallback(own.get(), doubt.get(), proof);
+        return past.isPresent()
+                ? proved(past.get().last().orElseThrow(), source, job.settings().clock())
+                : doubted(last, doubt.orElseThrow());
     }
 
     /*

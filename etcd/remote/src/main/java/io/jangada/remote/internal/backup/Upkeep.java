@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -255,22 +256,23 @@ final class Upkeep implements AutoCloseable {
                 || (newest.getChain() == last.getChain() && newest.getNumber() > last.getNumber());
     }
 
-    /* Only candidates count. For any other chain, the command would leave its own and return, for ever. */
+    /* This must agree with ChainEnd.find. Otherwise the command would leave its chain and return, for ever. */
     private boolean continuesOneOf(List<Chain> newer, Connection source) throws IOException {
-        HistoryProof proof = new HistoryProof(source.side(), job.files(), job.settings().tempDir());
-        boolean mayGetSnapshot = false;
-        for (Chain candidate : new Candidates(job.files().chains(), source.side()).all()) {
-            if (candidate.number() >= newer.getFirst().number()) {
-                Optional<Doubt> doubt = proof.doubtToAppend(candidate);
-                if (doubt.isEmpty()) {
-                    return true;
-                }
-                mayGetSnapshot |= doubt.get() == Doubt.NO_SNAPSHOT;
+        Predicate<Chain> isNewer = chain -> chain.number() >= newer.getFirst().number();
+        Candidates candidates = new Candidates(job.files().chains(), source.side());
+        Optional<Chain> first = candidates.first().filter(isNewer);
+        if (first.isPresent()) {
+            HistoryProof proof = new HistoryProof(source.side(), job.files(),
+                    job.settings().tempDir());
+            Optional<Doubt> doubt = proof.doubtToAppend(first.get());
+            if (doubt.isEmpty() || doubt.get() == Doubt.NO_SNAPSHOT) {
+                return doubt.isEmpty(); // A new chain's snapshot may still arrive.
+            }
+            if (candidates.fallback(first.get(), doubt.get(), proof).filter(isNewer).isPresent()) {
+                return true;
             }
         }
-        if (!mayGetSnapshot) {
-            source.checkedChain = newer.getLast().number();
-        }
+        source.checkedChain = newer.getLast().number();
         return false;
     }
 

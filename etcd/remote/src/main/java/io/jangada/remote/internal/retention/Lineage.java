@@ -56,22 +56,21 @@ public final class Lineage {
                 }
             }
         }
-        // A restore with another token changes the cluster ID.
-        List<ChainFacts> others = chains.isEmpty() ? inventory.chains() : chains;
         return BackupRetention.newBuilder().setAncestry(ancestry).addAllStarts(starts.values())
-                .setKeepMillis(inheritedKeepMillis(related.isEmpty() ? others : related,
-                        ancestry.getSameSourceList()))
-                .build();
+                .setKeepMillis(inheritedKeepMillis(ancestry.getSameSourceList())).build();
     }
 
-    /* Without proof, any chain may be production's, so the longest period applies. */
-    private long inheritedKeepMillis(List<ChainFacts> earlier, List<Long> sameSource) {
-        List<ChainFacts> closest = earlier.stream()
+    /* Without proof, any chain may be production's, so the longest period applies. Only a common run then proves that it was replaced. */
+    private long inheritedKeepMillis(List<Long> sameSource) {
+        // A restore with another token changes the cluster ID.
+        List<ChainFacts> closest = (chains.isEmpty() ? inventory.chains() : chains).stream()
                 .filter(chain -> sameSource.isEmpty() || sameSource.contains(chain.number()))
                 .toList();
         List<ChainFacts> candidates = closest.stream()
-                .filter(chain -> sameSource.isEmpty() || successor(chain.number())
-                        .filter(next -> closest.contains(next) && hasSameSource(chain, next))
+                .filter(chain -> successor(chain.number())
+                        .filter(next -> closest.contains(next) && (sameSource.isEmpty()
+                                ? ancestry(next).getSameRunList().contains(chain.number())
+                                : hasSameSource(chain, next)))
                         .isEmpty())
                 .toList();
         return candidates.stream()
