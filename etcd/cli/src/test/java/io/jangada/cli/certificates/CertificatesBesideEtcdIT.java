@@ -88,7 +88,7 @@ class CertificatesBesideEtcdIT {
         }
         List<Trait> traits = new ArrayList<>();
         maybeAdd(traits, 2, Trait.COMMON);
-        maybeAdd(traits, 30, List.of(Trait.UNKNOWN_CRITICAL, Trait.CA));
+        maybeAdd(traits, 30, List.of(Trait.UNKNOWN_CRITICAL, Trait.CA, Trait.RELATIVE_CRL));
         boolean hasCriticalName = random.nextInt(4) > 0 && maybeAdd(traits, 1, Trait.NAMES)
                 && traits.getLast().extension().isCritical();
         Generated user = Generated.of(

@@ -54,11 +54,8 @@ record Trait(String name, Extension extension, boolean needsNewGo) {
             of("policy with a qualifier", Extension.certificatePolicies,
                     new CertificatePolicies(new PolicyInformation(UNKNOWN,
                             new DERSequence(new PolicyQualifierInfo("http://example.com/cps"))))),
-            of("names its CRL", Extension.cRLDistributionPoints,
-                    new CRLDistPoint(new DistributionPoint[]{new DistributionPoint(
-                            new DistributionPointName(new GeneralNames(
-                                    new GeneralName(URI, "http://example.com/crl"))),
-                            null, null)})),
+            crl("names its CRL", new DistributionPointName(
+                    new GeneralNames(new GeneralName(URI, "http://example.com/crl")))),
             of("unknown extension", UNKNOWN, DERNull.INSTANCE).optional(),
             of("names an earlier certificate of its issuer", Extension.authorityKeyIdentifier,
                     new AuthorityKeyIdentifier(new byte[]{1},
@@ -69,6 +66,12 @@ record Trait(String name, Extension extension, boolean needsNewGo) {
     /** For users and intermediate CAs. */
     static final Trait UNKNOWN_CRITICAL = of("unknown critical extension", UNKNOWN,
             DERNull.INSTANCE);
+
+    /** For users. */
+    static final Trait RELATIVE_CRL = crl("names its CRL relative to the issuer",
+            new DistributionPointName(DistributionPointName.NAME_RELATIVE_TO_CRL_ISSUER,
+                    new X500Name("CN=crl").getRDNs()[0]))
+            .forNewGo();
 
     /** For users. */
     static final List<Trait> NAMES = List.of(name(DNS, "example.com"), name(DNS, "A.Example.com"),
@@ -106,6 +109,12 @@ record Trait(String name, Extension extension, boolean needsNewGo) {
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
+    }
+
+    private static Trait crl(String name, DistributionPointName place) {
+        return of(name, Extension.cRLDistributionPoints,
+                new CRLDistPoint(
+                        new DistributionPoint[]{new DistributionPoint(place, null, null)}));
     }
 
     private static Trait use(String name, KeyPurposeId use) {

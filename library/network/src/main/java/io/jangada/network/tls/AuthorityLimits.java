@@ -60,7 +60,7 @@ final class AuthorityLimits {
         return certificate.getExtensionValue(extension) != null;
     }
 
-    private static boolean hasBouncyCastle() {
+    static boolean hasBouncyCastle() {
         try {
             Class.forName("org.bouncycastle.cert.jcajce.JcaX509CertificateHolder");
             return true;

@@ -3,8 +3,14 @@ package io.jangada.network.tls;
 
 import java.security.cert.Certificate;
 import java.security.cert.PKIXCertPathChecker;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Set;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.x509.CRLDistPoint;
+import org.bouncycastle.asn1.x509.DistributionPoint;
+import org.bouncycastle.asn1.x509.DistributionPointName;
 
 /** Lets the JDK's validator pass the critical extensions that Go knows, but does not use (crypto/x509: processExtensions). Stateless. */
 final class IgnoredExtensions extends PKIXCertPathChecker {
@@ -26,6 +32,28 @@ final class IgnoredExtensions extends PKIXCertPathChecker {
 
     @Override
     public void check(Certificate certificate, Collection<String> unresolvedCritical) {
-        unresolvedCritical.removeAll(getSupportedExtensions());
+        if (unresolvedCritical.contains(CRL_DISTRIBUTION_POINTS)
+                && AuthorityLimits.hasBouncyCastle()
+                && Points.haveFullNames((X509Certificate) certificate)) {
+            unresolvedCritical.remove(CRL_DISTRIBUTION_POINTS);
+        }
+    }
+
+    /** Loads only with Bouncy Castle. */
+    private static final class Points {
+        /* Go refuses a name that is relative to the issuer. */
+        static boolean haveFullNames(X509Certificate certificate) {
+            byte[] value = ASN1OctetString
+                    .getInstance(certificate.getExtensionValue(CRL_DISTRIBUTION_POINTS))
+                    .getOctets();
+            try {
+                return Arrays.stream(CRLDistPoint.getInstance(value).getDistributionPoints())
+                        .map(DistributionPoint::getDistributionPoint)
+                        .allMatch(name -> name == null
+                                || name.getType() == DistributionPointName.FULL_NAME);
+            } catch (IllegalArgumentException | IllegalStateException malformed) {
+                return false;
+            }
+        }
     }
 }
