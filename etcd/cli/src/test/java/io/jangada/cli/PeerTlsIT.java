@@ -12,6 +12,7 @@ import io.jangada.harness.MemberUrls;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,9 +107,9 @@ class PeerTlsIT {
         assertThat(logs()).contains(WRONG_URL).doesNotContainPattern(WRONG_TRANSPORT);
     }
 
-    /* The remedy in docs/upgrading.md. */
+    /* The remedy keeps TLS on. */
     @Test
-    void restartOfAllAfterOneUpdateCanBeUndone() throws Exception {
+    void restartOfAllAfterOneUpdateCanBeRepaired() throws Exception {
         found(Release.THIS_BUILD, "http");
         Member updated = members.getFirst();
         update(updated, "https");
@@ -121,12 +122,18 @@ class PeerTlsIT {
         }
         updated.process.says("it may want TLS");
 
-        for (Member plain : members.subList(1, 3)) {
-            plain.process.kill();
-            plain.start(Release.THIS_BUILD, "http");
+        for (Member member : members) {
+            member.process.close();
+            try (var files = Files.newDirectoryStream(member.dataDir().resolve("member"),
+                    "peer-urls*")) {
+                for (Path file : files) {
+                    Files.delete(file);
+                }
+            }
         }
+        found(Release.THIS_BUILD, "https");
 
-        members.forEach(member -> member.process.awaitReady());
+        members.subList(1, 3).forEach(member -> update(member, "https"));
     }
 
     @Test

@@ -72,8 +72,8 @@ public final class PeerSchemes {
             Loggers.SERVER
                     .warn("this member listens only with TLS, but knows only http peer URLs, so it"
                             + " connects to all peers with TLS hint=\"if you turn on TLS one member at a time, and"
-                            + " this member does not become ready, start it with its http URLs until its member"
-                            + " list shows its https URL\"");
+                            + " this member does not become ready, move the leadership to a member with TLS. If there is none,"
+                            + " start this member with its http URLs until its member list shows its https URL\"");
         }
     }
 
@@ -180,7 +180,7 @@ public final class PeerSchemes {
                         + " until all URLs agree. If that member listens "
                         + mode
                         + " too, correct its URLs with etcdctl member update, before you add or replace a member."
-                        + " Otherwise this member cannot reach it, so change its scheme next, and stop no other member first");
+                        + " Otherwise this member cannot reach it: stop no other member before both have one scheme");
     }
 
     /* After a failure, the next start takes the URLs from the state again. */

@@ -20,9 +20,8 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
     private static final String RESTORED = "A snapshot restore or --force-new-cluster has left the two members in"
             + " different clusters. Stop the members that have the wrong data.";
     private static final String MIXED_TLS = "The scheme of a member's peer URL, http or https, must match its"
-            + " --listen-peer-urls. Compare them, and correct the flag or the URL: jangada member update ID --peer-urls=URL"
-            + ". Without a leader, restart each member with the scheme of its listed URL. If the schemes match, look for"
-            + " \"a peer URL has another scheme\" in the members' logs.";
+            + " --listen-peer-urls. Compare them with jangada member list --consistency=s. If the member is meant to use TLS,"
+            + " keep it on, and follow \"Turning on peer TLS\" in security.md. To correct a URL: jangada member update ID --peer-urls=URL";
     private static final String WRONG_URL = "Correct the peer URL: jangada member update ID --peer-urls=URL";
     /** Words of a reason, and what helps then. The first match counts. */
     static final List<Map.Entry<String, String>> ADVICE = List.of(
