@@ -14,6 +14,7 @@ import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,16 +126,36 @@ class PeerTlsIT {
 
         for (Member member : members) {
             member.process.close();
-            try (var files = Files.newDirectoryStream(member.dataDir().resolve("member"),
-                    "peer-urls*")) {
-                for (Path file : files) {
-                    Files.delete(file);
-                }
+            for (Path file : member.urlFiles()) {
+                Files.delete(file);
             }
         }
         found(Release.THIS_BUILD, "https");
 
         members.subList(1, 3).forEach(member -> update(member, "https"));
+    }
+
+    @Test
+    void memberThatHasMissedAllUpdatesServesWithTheFileOfAnother() throws Exception {
+        found(Release.THIS_BUILD, "http");
+        List<String> ids = members.stream().map(this::id).toList();
+        Member late = members.getLast();
+        late.stop();
+        for (Member early : members.subList(0, 2)) {
+            update(ids.get(members.indexOf(early)), early.peerUrl("https"));
+            awaitUrl(members.getFirst(), early.peerUrl("https"));
+            awaitUrl(members.get(1), early.peerUrl("https"));
+            early.stop();
+            early.start(Release.THIS_BUILD, "https").awaitReady();
+        }
+
+        for (Path file : members.getFirst().urlFiles()) {
+            Files.copy(file, late.dataDir().resolve("member").resolve(file.getFileName()),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+
+        late.start(Release.THIS_BUILD, "http").awaitReady();
+        late.put();
     }
 
     @Test
@@ -243,6 +265,12 @@ class PeerTlsIT {
 
         Path dataDir() {
             return folder.resolve(urls.name());
+        }
+
+        List<Path> urlFiles() throws IOException {
+            try (Stream<Path> files = Files.list(dataDir().resolve("member"))) {
+                return files.filter(file -> file.toString().contains("peer-urls")).toList();
+            }
         }
 
         LoggedProcess start(Release release, String scheme, String... more) throws IOException {

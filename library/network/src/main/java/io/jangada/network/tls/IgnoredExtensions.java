@@ -1,12 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
+import java.io.IOException;
 import java.security.cert.Certificate;
 import java.security.cert.PKIXCertPathChecker;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Set;
+import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.x509.CRLDistPoint;
 import org.bouncycastle.asn1.x509.DistributionPoint;
@@ -41,17 +43,19 @@ final class IgnoredExtensions extends PKIXCertPathChecker {
 
     /** Loads only with Bouncy Castle. */
     private static final class Points {
-        /* Go refuses a name that is relative to the issuer. */
+        /* Go refuses a name that is relative to the issuer, and any encoding but DER. */
         static boolean haveFullNames(X509Certificate certificate) {
             byte[] value = ASN1OctetString
                     .getInstance(certificate.getExtensionValue(CRL_DISTRIBUTION_POINTS))
                     .getOctets();
             try {
-                return Arrays.stream(CRLDistPoint.getInstance(value).getDistributionPoints())
-                        .map(DistributionPoint::getDistributionPoint)
-                        .allMatch(name -> name == null
-                                || name.getType() == DistributionPointName.FULL_NAME);
-            } catch (IllegalArgumentException | IllegalStateException malformed) {
+                CRLDistPoint points = CRLDistPoint.getInstance(value);
+                return Arrays.equals(points.getEncoded(ASN1Encoding.DER), value)
+                        && Arrays.stream(points.getDistributionPoints())
+                                .map(DistributionPoint::getDistributionPoint)
+                                .allMatch(name -> name == null
+                                        || name.getType() == DistributionPointName.FULL_NAME);
+            } catch (IOException | IllegalArgumentException | IllegalStateException malformed) {
                 return false;
             }
         }

@@ -72,8 +72,7 @@ public final class PeerSchemes {
             Loggers.SERVER
                     .warn("this member listens only with TLS, but knows only http peer URLs, so it"
                             + " connects to all peers with TLS hint=\"if you turn on TLS one member at a time, and"
-                            + " this member does not become ready, move the leadership to a member with TLS. If there is none,"
-                            + " start this member with its http URLs until its member list shows its https URL\"");
+                            + " this member does not become ready, stop it, and copy member/peer-urls* from a healthy member\"");
         }
     }
 
