@@ -223,7 +223,7 @@ class RollbacksIT extends BackupScenario {
 
     /* The source has the run of chain 1, and also the past of chain 2, which a rollback began. */
     @Test
-    void writerSettlesOnOneOfTwoChainsThatFit() throws IOException {
+    void runningSourceKeepsItsChainBesideAnIdleDrill() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk older = source.copyDisk();
             putMany(5);
@@ -241,9 +241,10 @@ class RollbacksIT extends BackupScenario {
 
             site.await("three more snapshots", () -> {
                 source.put("busy");
-                assertThat(site.linesWith("continuing chain")).isLessThan(3);
+                assertThat(site.linesWith("continuing chain")).isLessThan(2);
                 return site.linesWith("saved a snapshot") >= 5;
             });
+            assertThat(site.settle(member).getChain()).isOne();
         }
     }
 

@@ -30,8 +30,8 @@ record Candidates(List<Chain> chains, Side source) {
         Optional<Chain> newest = Optional.empty();
         for (Chain chain : chains.reversed()) {
             if (isOpen(chain)) {
-                if (source.hasRunSince(end(chain).getRunsList())
-                        || Kinship.mayBeRollback(end(chain), Identities.present(source))) {
+                if (hasRun(chain) || (!hasDivergedFromRun(chain)
+                        && Kinship.mayBeRollback(end(chain), Identities.present(source)))) {
                     return Optional.of(chain);
                 }
                 newest = newest.or(() -> Optional.of(chain));
@@ -49,6 +49,21 @@ record Candidates(List<Chain> chains, Side source) {
             }
         }
         return Optional.empty();
+    }
+
+    /* An idle drill's chain is a true past of production. But production has kept running beside it, and must keep its own chain. */
+    private boolean hasDivergedFromRun(Chain chain) throws IOException {
+        for (Chain earlier : chains) {
+            if (earlier.number() <= end(chain).getDivergedChain() && hasRun(earlier)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasRun(Chain chain) throws IOException {
+        return chain.last().filter(end -> source.hasRunSince(end.header().getRunsList()))
+                .isPresent();
     }
 
     /* A successor without a common run may be a clone's. Returning from it must not hide a rollback behind a gap. */
