@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The chains that a source may continue. That is usually the newest one. But clusters with the same flags have the same ID, so DEST may also
- * hold a drill's chains.
+ * The chains that a source may continue. That is usually the newest one. But clusters with the same flags have the same ID, so DEST may
+ * also hold a drill's chains.
  *
  * @param chains the oldest first
  */
