@@ -248,6 +248,29 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
+    /* Chain 3 inherits the drill's divergence from chain 1, whose member the balancer picks again. */
+    @Test
+    void balancerKeepsTheChainThatFollowsADrill() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            ModelledSource.Disk drill = source.copyDisk();
+            putMany(2);
+            backUp(route);
+            ModelledSource.Disk production = source.copyDisk();
+            source.startOn(drill);
+            route.showRun(2);
+            backUp(route);
+            source.startOn(production);
+            putMany(3);
+            source.compact(source.state().revision());
+            route.showRun(3);
+            assertThat(backUp(route).getChain()).isEqualTo(3);
+            source.restart();
+            route.showRun(1);
+
+            assertThat(backUp(route).getChain()).isEqualTo(3);
+        }
+    }
+
     /* The source fits chain 1, whose end it has compacted. But chain 2 is its past. */
     @Test
     void secondRollbackIsRecordedAgainstTheSecondChain() throws IOException {

@@ -54,7 +54,8 @@ record Candidates(List<Chain> chains, Side source) {
     /* An idle drill's chain is a true past of production. But production has kept running beside it, and must keep its own chain. */
     private boolean hasDivergedFromRun(Chain chain) throws IOException {
         for (Chain earlier : chains) {
-            if (earlier.number() <= end(chain).getDivergedChain() && hasRun(earlier)) {
+            if (earlier.number() <= end(chain).getDivergedChain() && hasRun(earlier)
+                    && end(chain).getRevision() <= end(earlier).getRevision()) {
                 return true;
             }
         }
