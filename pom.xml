@@ -29,6 +29,7 @@
 
   <!-- Of the modules that are ready, Maven starts the earlier one first. So those that others wait for longest come first. -->
   <modules>
+    <module>config/java17</module>
     <module>library/bom</module>
     <module>library/raft</module>
     <module>verification/harness</module>
@@ -66,6 +67,10 @@
     <release.git/>
     <!-- For the modules that are programs or tests, not libraries. -->
     <release.skip>false</release.skip>
+    <!-- For the profile java17, which converts the libraries and what their tests need. -->
+    <java17.skip>${release.skip}</java17.skip>
+    <java17.classes>process-classes</java17.classes>
+    <java17.tests>process-test-classes</java17.tests>
     <jacoco.args/>
     <skipTests>false</skipTests>
     <!-- The programs' archives take half a minute, and only thorough tests use them. -->
@@ -90,6 +95,7 @@
     <test.jvm.computing>-ea "${jvm.shortLived}"</test.jvm.computing>
 
     <jspecify.version>1.0.1</jspecify.version>
+    <asm.version>9.10.1</asm.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <grpc.version>1.85.1</grpc.version>
@@ -568,23 +574,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <executions>
-          <!-- Once more, as Maven's own JDK, which may be 17, has to read it to make a modular jar. -->
-          <execution>
-            <id>module-descriptor</id>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-J${jvm.shortLived}</arg>
-              </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-              <release>17</release>
-              <includes>
-                <include>module-info.java</include>
-              </includes>
-            </configuration>
-          </execution>
           <execution>
             <id>default-testCompile</id>
             <configuration>
@@ -621,6 +610,64 @@
   </build>
 
   <profiles>
+    <!-- Converts the classes to Java 17: config/java17. With -P-java17, they stay as javac wrote them. -->
+    <profile>
+      <id>java17</id>
+      <activation>
+        <file>
+          <exists>src/main</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>io.jangada</groupId>
+                <artifactId>jangada-java17</artifactId>
+                <version>${project.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>java17</id>
+                <phase>${java17.classes}</phase>
+                <goals>
+                  <goal>java</goal>
+                </goals>
+                <configuration>
+                  <skip>${java17.skip}</skip>
+                  <mainClass>io.jangada.java17.Java17</mainClass>
+                  <includePluginDependencies>true</includePluginDependencies>
+                  <classpathScope>compile</classpathScope>
+                  <arguments>
+                    <argument>${project.build.outputDirectory}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
+                <id>java17-tests</id>
+                <phase>${java17.tests}</phase>
+                <goals>
+                  <goal>java</goal>
+                </goals>
+                <configuration>
+                  <skip>${java17.skip}</skip>
+                  <mainClass>io.jangada.java17.Java17</mainClass>
+                  <includePluginDependencies>true</includePluginDependencies>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <argument>${project.build.testOutputDirectory}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The static checks, which the gate runs. Error Prone makes compiling four times slower, so other builds leave them out. -->
     <profile>
       <id>lint</id>
@@ -728,7 +775,7 @@
       <build>
         <plugins>
           <!-- The modules select their JDK after they compile. Otherwise each compilation would warn that it ignores that choice.
-               Maven still warns that it cannot read a module's name, until the execution module-descriptor has run. -->
+               Maven still warns that it cannot read a module's name, until the profile java17 has converted it. -->
           <plugin>
             <artifactId>maven-toolchains-plugin</artifactId>
             <executions>

@@ -45,11 +45,12 @@
         <artifactId>kotlin-maven-plugin</artifactId>
         <version>${kotlin.version}</version>
         <configuration>
-          <jvmTarget>${maven.compiler.release}</jvmTarget>
+          <jvmTarget>17</jvmTarget>
           <languageVersion>2.0</languageVersion>
           <apiVersion>2.0</apiVersion>
           <args>
             <arg>-Werror</arg>
+            <arg>-Xjdk-release=17</arg>
           </args>
         </configuration>
         <executions>

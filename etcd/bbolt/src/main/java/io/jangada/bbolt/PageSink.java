@@ -28,7 +28,7 @@ final class PageSink {
 
     /** The number of pages for {@code bytes}. */
     static int pages(int bytes) {
-        return Math.ceilDiv(bytes, PAGE_BYTES);
+        return -Math.floorDiv(-bytes, PAGE_BYTES); // Rounds up.
     }
 
     /** Writes {@code run} and pads the last page with zeros. Returns the first page. */

@@ -99,8 +99,8 @@ final class AbsentKeys {
         }
         vainLookUps = 0;
         clear(); // The heap need not hold both filters.
-        Scan scan = new Scan(
-                new KeyFilter(Math.clamp(rows * BYTES_PER_ROW, bytesMax / FIRST_PART, bytesMax)));
+        long wantedBytes = Math.max(rows * BYTES_PER_ROW, bytesMax / FIRST_PART);
+        Scan scan = new Scan(new KeyFilter(Math.min(wantedBytes, bytesMax)));
         ReadView base = state.get();
         latest = scan;
         try {

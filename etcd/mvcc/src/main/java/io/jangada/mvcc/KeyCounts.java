@@ -88,9 +88,9 @@ final class KeyCounts {
 
     /** The counts of {@code sections}, which cover the table in ascending order. */
     static KeyCounts of(List<Section> sections, int sectionRowsBefore) {
-        int sectionRows = Math.clamp(
-                sections.stream().mapToLong(Section::rows).sum() / SECTIONS_WANTED,
-                sectionRowsBefore, Integer.MAX_VALUE);
+        long wantedRows = sections.stream().mapToLong(Section::rows).sum() / SECTIONS_WANTED;
+        int sectionRows = Math.max(sectionRowsBefore,
+                (int) Math.min(wantedRows, Integer.MAX_VALUE));
         List<Section> fewer = sections;
         while (fewer.size() > SECTIONS_MAX) {
             fewer = joined(fewer, sectionRows);
@@ -126,7 +126,7 @@ final class KeyCounts {
     private static List<Section> joined(List<Section> sections, int rowsMax) {
         List<Section> joined = new ArrayList<>();
         for (Section next : sections) {
-            Section last = joined.isEmpty() ? next : joined.getLast();
+            Section last = joined.isEmpty() ? next : joined.get(joined.size() - 1);
             if (!joined.isEmpty() && last.isKnown() && next.isKnown()
                     && last.rows + next.rows <= rowsMax) {
                 joined.set(joined.size() - 1, new Section(last.start, last.keys + next.keys,
@@ -270,7 +270,7 @@ final class KeyCounts {
      * section did.
      */
     KeyCounts with(List<Section> parts) {
-        int replaced = section(parts.getFirst().start);
+        int replaced = section(parts.get(0).start);
         List<Section> sections = toSections();
         sections.remove(replaced);
         sections.addAll(replaced, parts);

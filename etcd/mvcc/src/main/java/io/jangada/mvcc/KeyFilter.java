@@ -19,7 +19,8 @@ final class KeyFilter {
 
     /** An empty filter of about {@code bytes}. */
     KeyFilter(long bytes) {
-        words = new AtomicLongArray(Math.clamp(bytes / Long.BYTES, 1, Integer.MAX_VALUE));
+        words = new AtomicLongArray(
+                (int) Math.min(Math.max(1, bytes / Long.BYTES), Integer.MAX_VALUE));
     }
 
     void add(ByteString key) {
@@ -39,7 +40,7 @@ final class KeyFilter {
     }
 
     private int word(long hash) {
-        return (int) Math.unsignedMultiplyHigh(hash, words.length());
+        return (int) Math.multiplyHigh(hash >>> 1, 2L * words.length()); // Scales the unsigned hash to the length.
     }
 
     private static long bits(long hash) {

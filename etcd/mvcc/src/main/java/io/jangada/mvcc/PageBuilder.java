@@ -59,7 +59,8 @@ final class PageBuilder {
             prefixBytes += CodedOutputStream.computeUInt32SizeNoTag(one.wholeBytes());
         }
         return new RangeSize(found.size(), prefixBytes + bytes,
-                found.isEmpty() ? ByteString.EMPTY : found.getLast().keyValue().key(), hasMore);
+                found.isEmpty() ? ByteString.EMPTY : found.get(found.size() - 1).keyValue().key(),
+                hasMore);
     }
 
     RangePage page(BackendReader reader) {

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.SequencedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,7 @@ final class RangeCache {
     private final long bytesMax;
     private final NavigableMap<ByteString, CachedRange> byStart = new TreeMap<>(ByteOrder.UNSIGNED);
     /** The same ranges, with the least recently used one first. */
-    private final SequencedMap<ByteString, CachedRange> byUse = new LinkedHashMap<>();
+    private final Map<ByteString, CachedRange> byUse = new LinkedHashMap<>(16, 0.75F, true);
     private long latestRevision;
     private long bytes;
     /** May be negative. If a range had to wait for its whole size, smaller ones would always come first. */
@@ -78,7 +77,7 @@ final class RangeCache {
         if (page == null) {
             page = state.page(range, options, pageBytesMax);
             ByteString end = page.hasMore()
-                    ? KeyRange.single(page.keyValues().getLast().key()).end()
+                    ? KeyRange.single(page.keyValues().get(page.keyValues().size() - 1).key()).end()
                     : range.end();
             maybeAdd(CachedRange.of(range.key(), end, revision, options.content(),
                     page.keyValues()));
@@ -121,7 +120,7 @@ final class RangeCache {
                 || !cached.has(options.content())) {
             return null;
         }
-        byUse.putLast(cached.from(), cached);
+        byUse.put(cached.from(), cached); // Moves it to the end.
 
         return cached;
     }
@@ -143,7 +142,7 @@ final class RangeCache {
         add(read);
         admissibleBytes -= Math.max(0, bytes - bytesBefore);
         while (bytes > bytesMax) {
-            remove(byUse.firstEntry().getValue());
+            remove(byUse.values().iterator().next());
         }
     }
 

@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.mvcc;
 
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SequencedMap;
 
 /**
  * The parts of history that watchers have read most recently, each about as long as one step of
@@ -19,7 +19,7 @@ final class RecentHistory {
     private final HistoryLimits limits;
     private final long heapBytesMax;
     /** The slices by their first revision. The least recently used one comes first. */
-    private final SequencedMap<Long, HistorySlice> slices = new LinkedHashMap<>(16, 0.75F, true);
+    private final Map<Long, HistorySlice> slices = new LinkedHashMap<>(16, 0.75F, true);
     private long heapBytes;
 
     /** Starts without slices; reads them in steps of {@code limits}, and keeps up to {@code heapBytesMax}. */
@@ -45,8 +45,10 @@ final class RecentHistory {
         if (longerBytes <= heapBytesMax) {
             slices.put(begin, longer);
             heapBytes += longerBytes - heapBytes(known);
+            Iterator<HistorySlice> oldest = slices.values().iterator();
             while (heapBytes > heapBytesMax || slices.size() > SLICES_MAX) {
-                heapBytes -= heapBytes(slices.pollFirstEntry().getValue());
+                heapBytes -= heapBytes(oldest.next());
+                oldest.remove();
             }
         }
         return longer;

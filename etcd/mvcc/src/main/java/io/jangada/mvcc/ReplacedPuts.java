@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 final class ReplacedPuts {
     /** A position takes 8 bytes, and several hashes may run at once. */
-    static final int COUNT_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 64 / Long.BYTES, 1,
+    static final int COUNT_MAX = (int) Math.min(Runtime.getRuntime().maxMemory() / 64 / Long.BYTES,
             1 << 26);
     private static final int SUB_BITS = 16;
 

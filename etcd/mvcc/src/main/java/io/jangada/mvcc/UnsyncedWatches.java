@@ -4,10 +4,9 @@ package io.jangada.mvcc;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.SequencedMap;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -33,10 +32,10 @@ final class UnsyncedWatches {
     private static final List<Choice> ROUND = List.of(Choice.PASS, Choice.RESUMED, Choice.CLOSEST,
             Choice.PASS, Choice.RESUMED, Choice.LONGEST_WAITING);
 
-    private final NavigableMap<Long, SequencedSet<Watch>> byRevision = new TreeMap<>();
+    private final NavigableMap<Long, Set<Watch>> byRevision = new TreeMap<>();
     /** Each watcher's key in {@link #byRevision}, in the order of their last steps. An offer changes the watcher's own revision. */
-    private final SequencedMap<Watch, Long> places = new LinkedHashMap<>();
-    private final SequencedSet<Watch> resumed = new LinkedHashSet<>();
+    private final Map<Watch, Long> places = new LinkedHashMap<>();
+    private final Set<Watch> resumed = new LinkedHashSet<>();
     private int roundPosition;
     private long passRevision;
     /** The present when the pass began. Without this end, new writes could prolong the pass for ever. */
@@ -77,9 +76,10 @@ final class UnsyncedWatches {
         roundPosition = (roundPosition + 1) % ROUND.size();
         return switch (choice) {
             case PASS -> nextOfPass(presentRevision);
-            case CLOSEST -> byRevision.lastEntry().getValue().getFirst();
-            case LONGEST_WAITING -> places.firstEntry().getKey();
-            case RESUMED -> resumed.isEmpty() ? beginStep(presentRevision) : resumed.getFirst();
+            case CLOSEST -> byRevision.lastEntry().getValue().iterator().next();
+            case LONGEST_WAITING -> places.keySet().iterator().next();
+            case RESUMED ->
+                resumed.isEmpty() ? beginStep(presentRevision) : resumed.iterator().next();
         };
     }
 
@@ -90,7 +90,7 @@ final class UnsyncedWatches {
             passEndRevision = presentRevision;
         }
         passRevision = next.getKey();
-        return next.getValue().getFirst();
+        return next.getValue().iterator().next();
     }
 
     /** Moves the pass on, before new watchers can hold it at the revision that it has just read. */

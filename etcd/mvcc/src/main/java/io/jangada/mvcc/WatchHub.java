@@ -2,7 +2,9 @@
 package io.jangada.mvcc;
 
 import io.jangada.mvcc.Watch.State;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -288,12 +290,12 @@ public final class WatchHub implements CommitListener {
             publish();
             return;
         }
-        List<Pending> newestFirst = new ArrayList<>();
+        Deque<Pending> commits = new ArrayDeque<>();
         for (Pending commit = newest; commit != null; commit = commit.earlier) {
-            newestFirst.add(commit);
+            commits.addFirst(commit);
         }
         List<RevisionEvents> changes = new ArrayList<>();
-        newestFirst.reversed().forEach(commit -> changes.addAll(commit.changes));
+        commits.forEach(commit -> changes.addAll(commit.changes));
         try {
             FanOut fanOut = gatherNew(changes, newest);
             revision = fanOut.revision();

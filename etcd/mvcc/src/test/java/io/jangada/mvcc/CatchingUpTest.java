@@ -119,10 +119,10 @@ final class CatchingUpTest {
                 .toList();
         writeHistory();
         loop.runAll();
-        assertThat(readers.getFirst().revisions).hasSize(REVISIONS).isSorted()
+        assertThat(readers.get(0).revisions).hasSize(REVISIONS).isSorted()
                 .doesNotHaveDuplicates();
         assertThat(readers)
-                .allMatch(reader -> reader.revisions.equals(readers.getFirst().revisions));
+                .allMatch(reader -> reader.revisions.equals(readers.get(0).revisions));
     }
 
     @Test

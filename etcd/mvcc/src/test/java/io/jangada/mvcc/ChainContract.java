@@ -112,7 +112,7 @@ public abstract class ChainContract {
                 counting.gets = 0;
                 try (ReadView view = store.view()) {
                     KeyValue found = view.range(KeyRange.single(bytes("hot")),
-                            RangeOptions.LATEST.at(at)).keyValues().getFirst();
+                            RangeOptions.LATEST.at(at)).keyValues().get(0);
                     assertThat(found.modRevision()).isEqualTo(at);
                 }
                 most = Math.max(most, counting.gets);

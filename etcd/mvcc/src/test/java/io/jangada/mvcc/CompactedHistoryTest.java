@@ -40,7 +40,7 @@ final class CompactedHistoryTest {
     void busyLoopLosesNeitherEventsNorPreviousValues(int count) {
         List<String> values = IntStream.rangeClosed(0, count).mapToObj(i -> "v".repeat(2_000) + i)
                 .toList();
-        putAndCompact(values.getFirst());
+        putAndCompact(values.get(0));
         Reader reader = new Reader(0);
         values.stream().skip(1).forEach(this::putAndCompact);
         loop.runAll();
@@ -92,7 +92,8 @@ final class CompactedHistoryTest {
     @Test
     void defragmentationWaitsForAWatcherThatReads() throws InterruptedException {
         Reader reader = overtaken();
-        Thread defragmenter = Thread.ofPlatform().start(store::defragment);
+        Thread defragmenter = new Thread(store::defragment);
+        defragmenter.start();
         while (defragmenter.getState() == Thread.State.RUNNABLE) {
             Thread.onSpinWait();
         }

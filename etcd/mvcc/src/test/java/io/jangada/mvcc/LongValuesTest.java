@@ -91,13 +91,13 @@ final class LongValuesTest {
     @Test
     void stateHashSeesWrongNumbersInAShortRow() {
         setAll(store, "a");
-        Object before = figures(store).getFirst();
+        Object before = figures(store).get(0);
         rewriteEveryOtherRow(row -> {
             byte[] otherLease = row.toByteArray();
             otherLease[row.size() - Integer.BYTES - 1] = 1;
             return ByteString.copyFrom(otherLease);
         });
-        assertThat(figures(store).getFirst()).isNotEqualTo(before);
+        assertThat(figures(store).get(0)).isNotEqualTo(before);
     }
 
     @Test

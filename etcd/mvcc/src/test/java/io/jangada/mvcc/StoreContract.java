@@ -100,7 +100,7 @@ public abstract class StoreContract {
                 for (long revision : List.of(0L, view.revision() - 10)) {
                     RangeOptions all = RangeOptions.LATEST.at(revision);
                     List<KeyValue> every = view.range(KeyRange.ALL, all).keyValues();
-                    int bytes = every.getFirst().encodedBytes();
+                    int bytes = every.get(0).encodedBytes();
                     assertThat(view.page(KeyRange.ALL, all.limitedTo(3), Long.MAX_VALUE))
                             .isEqualTo(new RangePage(every.subList(0, 3), true));
                     assertThat(view.page(KeyRange.ALL, all, 3L * bytes))
@@ -114,7 +114,7 @@ public abstract class StoreContract {
                     assertThat(view.page(KeyRange.ALL, all, 10L * bytes))
                             .isEqualTo(new RangePage(every, false));
                     assertThat(view.page(KeyRange.ALL, all.returning(RangeOptions.Content.KEYS), 1)
-                            .keyValues()).containsExactly(every.getFirst().keyOnly());
+                            .keyValues()).containsExactly(every.get(0).keyOnly());
                 }
             }
         }
@@ -205,7 +205,7 @@ public abstract class StoreContract {
         out.flush();
         ByteString last = page.keyValues().isEmpty()
                 ? ByteString.EMPTY
-                : page.keyValues().getLast().key();
+                : page.keyValues().get(page.keyValues().size() - 1).key();
         return new RangeSize(page.keyValues().size(), encoded.size(), last, page.hasMore());
     }
 
@@ -469,7 +469,7 @@ public abstract class StoreContract {
             txn.commit();
             batch.commit();
             assertThat(store.revision()).isEqualTo(4);
-            assertThat(seen.getLast().events()).extracting(e -> e.keyValue().key())
+            assertThat(seen.get(seen.size() - 1).events()).extracting(e -> e.keyValue().key())
                     .containsExactly(bytes("a"), bytes("b"));
             assertThat(store.get(bytes("c"))).isPresent();
             try (ReadView view = store.view()) {

@@ -442,7 +442,7 @@ final class WatchHubTest {
         StoreContract.put(store, "a", "1");
         loop.runAll();
         assertThat(added).hasSize(1);
-        assertThat(added.getFirst().steps).hasSize(2).isEqualTo(second.steps);
+        assertThat(added.get(0).steps).hasSize(2).isEqualTo(second.steps);
     }
 
     @Test
@@ -584,10 +584,11 @@ final class WatchHubTest {
             if (!isOpen) {
                 return false;
             }
-            assertThat(batch.events().getFirst().revision()).isGreaterThan(told);
+            assertThat(batch.events().get(0).revision()).isGreaterThan(told);
             told = batch.revision();
             assertThat(batch.revision())
-                    .isGreaterThanOrEqualTo(batch.events().getLast().revision());
+                    .isGreaterThanOrEqualTo(
+                            batch.events().get(batch.events().size() - 1).revision());
             for (Event event : batch.events()) {
                 events.add(event);
                 steps.add(new Model.Step(event.type(), event.keyValue()));

@@ -65,7 +65,7 @@ final class CheckpointMember extends CheckpointCounter {
                 host.create(config, 0, DirectoryStateMachine.firstState(home.resolve("first")));
             }
             counter.serve(host.start(config, new DirectoryStateMachine<>(counter)),
-                    members.getLast());
+                    members.get(members.size() - 1));
         }
     }
 
@@ -135,6 +135,6 @@ final class CheckpointMember extends CheckpointCounter {
 
     private static void stall(String step, Duration span) throws InterruptedException {
         System.out.println("stalls in the " + step);
-        Thread.sleep(span);
+        Thread.sleep(span.toMillis());
     }
 }

@@ -38,7 +38,7 @@ final class ListedServer {
     }
 
     <R> RaftNode<R> start(StateMachine<R> machine) throws IOException, InterruptedException {
-        boolean founds = self.equals(members.getFirst()) && host.groups().isEmpty() && allWait();
+        boolean founds = self.equals(members.get(0)) && host.groups().isEmpty() && allWait();
         GroupConfig.Builder config = founds
                 ? GroupConfig.builder(GROUP, GroupStart.NEW, List.of(self))
                 : GroupConfig.builder(GROUP, GroupStart.JOIN, members);
@@ -61,7 +61,7 @@ final class ListedServer {
         silent.forEach(
                 peer -> host.network().addPeer(new PeerAddress(peer.id(), peer.addresses())));
         while (!silent.isEmpty()) {
-            Member peer = silent.removeFirst();
+            Member peer = silent.remove(0);
             AskResult result = host.ask(peer.id(), Bytes.EMPTY, Duration.ofSeconds(1)).join();
             if (result.equals(new AskResult.Answered(Bytes.EMPTY))) {
                 return false; // The group has begun.

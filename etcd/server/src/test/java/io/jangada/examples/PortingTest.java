@@ -119,7 +119,7 @@ class PortingTest {
     void oneServerImportsTheDataAndTheOthersJoin() throws Exception {
         Path data = Files.createDirectory(home.resolve("data"));
         Files.write(data.resolve("ids"), List.of("1", "2"));
-        Member self = ListedServer.member(addresses.getFirst());
+        Member self = ListedServer.member(addresses.get(0));
         try (RaftHost host = open(0)) {
             assertThatIllegalStateException().isThrownBy(() -> importData(host, self, home));
             importData(host, self, data);

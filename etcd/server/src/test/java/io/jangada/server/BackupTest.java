@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -152,8 +153,8 @@ class BackupTest {
             assertThat(part.getRemainingBytes()).isEqualTo(left);
             assertThat(part.getVersion()).isEqualTo("3.7.0");
         }
-        assertThat(parts.getLast().getRemainingBytes()).isZero();
-        assertThat(parts.getLast().getBlob().size()).isEqualTo(32);
+        assertThat(lastOf(parts).getRemainingBytes()).isZero();
+        assertThat(lastOf(parts).getBlob().size()).isEqualTo(32);
         assertThat(parts).hasSizeGreaterThan(10);
     }
 
@@ -270,7 +271,9 @@ class BackupTest {
                     new ArrayList<>());
             for (int i = 0; i < count; i++) {
                 int writer = i;
-                writers.threads.add(Thread.ofPlatform().start(() -> writers.write(to, writer)));
+                Thread thread = new Thread(() -> writers.write(to, writer));
+                thread.start();
+                writers.threads.add(thread);
             }
             return writers;
         }

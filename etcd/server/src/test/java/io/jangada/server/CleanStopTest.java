@@ -33,7 +33,8 @@ class CleanStopTest {
             await(client, RawHttp2.PING);
             long begunNanos = System.nanoTime();
 
-            Thread stop = Thread.ofPlatform().start(member.server()::close);
+            Thread stop = new Thread(member.server()::close);
+            stop.start();
             await(client, RawHttp2.GO_AWAY);
             stop.join();
 
@@ -71,7 +72,7 @@ class CleanStopTest {
     }
 
     private static RawHttp2 connect(OneMember member) throws IOException {
-        return new RawHttp2(member.server().clientAddresses().getFirst().getPort(), 1 << 16);
+        return new RawHttp2(member.server().clientAddresses().get(0).getPort(), 1 << 16);
     }
 
     private static void await(RawHttp2 client, int type) throws IOException {

@@ -68,7 +68,7 @@ class ClientLimitsTest {
     }
 
     private static int port(OneMember member) {
-        return member.server().clientAddresses().getFirst().getPort();
+        return member.server().clientAddresses().get(0).getPort();
     }
 
     private static RangeResponse get(OneMember member) {

@@ -92,7 +92,7 @@ class ClientTlsTest {
     @Test
     void clientMayPingAsOftenAsItLikes() throws Exception {
         try (EtcdServer server = start(anyone(), CertificateUse.CONNECTION);
-                RawHttp2 client = new RawHttp2(connect(server.clientAddresses().getFirst(), "h2"),
+                RawHttp2 client = new RawHttp2(connect(server.clientAddresses().get(0), "h2"),
                         0)) {
             for (int i = 0; i < 10; i++) {
                 client.send(RawHttp2.PING, 0, 0, new byte[Long.BYTES]);
@@ -106,8 +106,8 @@ class ClientTlsTest {
     @Test
     void cleanStopAnswersAnOpenRequest() throws Exception {
         try (EtcdServer server = start(anyone(), CertificateUse.CONNECTION);
-                SSLSocket json = connect(server.clientAddresses().getFirst(), "http/1.1");
-                RawHttp2 idle = new RawHttp2(connect(server.clientAddresses().getFirst(), "h2"),
+                SSLSocket json = connect(server.clientAddresses().get(0), "http/1.1");
+                RawHttp2 idle = new RawHttp2(connect(server.clientAddresses().get(0), "h2"),
                         0)) {
             idle.send(RawHttp2.PING, 0, 0, new byte[Long.BYTES]);
             while (idle.read().orElseThrow().type() != RawHttp2.PING) {
@@ -117,7 +117,8 @@ class ClientTlsTest {
                     + "\r\nContent-Length: 14\r\n\r\n").writeTo(json.getOutputStream());
             assertThat(json.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
 
-            Thread stop = Thread.ofPlatform().start(server::close);
+            Thread stop = new Thread(server::close);
+            stop.start();
             for (int goAways = 0; goAways < 2;) {
                 goAways += idle.read().orElseThrow().type() == RawHttp2.GO_AWAY ? 1 : 0;
             }
@@ -132,7 +133,7 @@ class ClientTlsTest {
     @Test
     void metricsUrlUsesTheSameCertificates() throws Exception {
         try (EtcdServer server = start(anyone(), CertificateUse.CONNECTION)) {
-            assertThat(http(server.httpAddresses().getFirst(), "GET /metrics", "", "http/1.1"))
+            assertThat(http(server.httpAddresses().get(0), "GET /metrics", "", "http/1.1"))
                     .startsWith("HTTP/1.1 200").contains("etcd_server_has_leader 1");
         }
     }
@@ -236,7 +237,7 @@ class ClientTlsTest {
         try (EtcdServer server = start(anyone(), CertificateUse.CONNECTION);
                 Client client = new Client(server);
                 Socket plain = new Socket()) {
-            plain.connect(server.clientAddresses().getFirst());
+            plain.connect(server.clientAddresses().get(0));
             plain.getOutputStream()
                     .write("GET /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
 
@@ -248,7 +249,7 @@ class ClientTlsTest {
 
     @Test
     void onePortServesClientsWithAndWithoutTlsIfBothUrlsNameIt() throws Exception {
-        String at = "127.0.0.1:" + FreePorts.reserve(1).getFirst();
+        String at = "127.0.0.1:" + FreePorts.reserve(1).get(0);
         ManagedChannel plain = NettyChannelBuilder.forTarget(at).usePlaintext().build();
         try (EtcdServer server = EtcdServer.start(OneMember.config(folder.resolve("data"))
                 .listenClientUrls("http://" + at + ",https://" + at)
@@ -326,7 +327,7 @@ class ClientTlsTest {
 
     private static String http(EtcdServer server, String request, String body,
             String... protocols) throws Exception {
-        return http(server.clientAddresses().getFirst(), request, body, protocols);
+        return http(server.clientAddresses().get(0), request, body, protocols);
     }
 
     private static String http(InetSocketAddress at, String request, String body,
@@ -340,7 +341,7 @@ class ClientTlsTest {
     }
 
     private static String shownBy(EtcdServer server) throws Exception {
-        try (SSLSocket socket = connect(server.clientAddresses().getFirst())) {
+        try (SSLSocket socket = connect(server.clientAddresses().get(0))) {
             socket.startHandshake();
             return socket.getSession().getPeerPrincipal().getName();
         }
@@ -390,7 +391,7 @@ class ClientTlsTest {
 
         private Client(EtcdServer server, SslContextBuilder tls) throws IOException {
             channel = NettyChannelBuilder
-                    .forAddress("127.0.0.1", server.clientAddresses().getFirst().getPort())
+                    .forAddress("127.0.0.1", server.clientAddresses().get(0).getPort())
                     .sslContext(tls.trustManager(InsecureTrustManagerFactory.INSTANCE).build())
                     .build();
         }

@@ -106,7 +106,7 @@ final class EtcdServerAuthTest {
                 .auth(AuthConfig.parse("simple", 300, 4)).build());
         server.ready().get();
         channel = NettyChannelBuilder
-                .forAddress("127.0.0.1", server.clientAddresses().getFirst().getPort())
+                .forAddress("127.0.0.1", server.clientAddresses().get(0).getPort())
                 .usePlaintext().build();
     }
 

@@ -176,7 +176,7 @@ class EtcdServerTest {
     @Test
     void unexpectedFailureReleasesAllResources() throws Exception {
         EtcdServer server = start("data", "token");
-        int port = server.clientAddresses().getFirst().getPort();
+        int port = server.clientAddresses().get(0).getPort();
         var stopped = server.stopped();
 
         server.failed(new IllegalStateException("for a test"));
@@ -259,7 +259,7 @@ class EtcdServerTest {
     private static HttpResponse<String> http(EtcdServer server, String path) throws Exception {
         try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .build()) {
-            int port = server.clientAddresses().getFirst().getPort();
+            int port = server.clientAddresses().get(0).getPort();
             return client.send(
                     HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
                     HttpResponse.BodyHandlers.ofString());
@@ -275,7 +275,7 @@ class EtcdServerTest {
         private final ManagedChannel channel;
 
         Client(EtcdServer server) {
-            int port = server.clientAddresses().getFirst().getPort();
+            int port = server.clientAddresses().get(0).getPort();
             channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
         }
 

@@ -66,7 +66,7 @@ class KubernetesPatternsTest {
     void start(@TempDir Path folder) throws Exception {
         member = OneMember.start(folder);
         kv = KVGrpc.newBlockingStub(member.channel());
-        clients = Executors.newVirtualThreadPerTaskExecutor();
+        clients = Executors.newCachedThreadPool();
     }
 
     @AfterEach

@@ -82,7 +82,7 @@ class LeaderLinkTest {
 
     @BeforeEach
     void wire(@TempDir Path folder) throws Exception {
-        int port = FreePorts.reserve(1).getFirst();
+        int port = FreePorts.reserve(1).get(0);
         members = new ThreeMembers(folder, config -> advertising(port, config));
         members.startAll(CorruptionConfig.DEFAULT);
         LocalMember first = members.server(0).member().orElseThrow();
@@ -108,7 +108,7 @@ class LeaderLinkTest {
 
     private static ServerConfig.Builder advertising(int port, ServerConfig.Builder config) {
         try {
-            int own = config.build().listenClientUrls().getFirst().hostPort().port();
+            int own = config.build().listenClientUrls().get(0).hostPort().port();
             return config.auth(AuthConfig.parse("simple", 300, 4))
                     .advertiseClientUrls("http://127.0.0.1:" + port + ",http://127.0.0.2:" + own);
         } catch (ConfigException e) {

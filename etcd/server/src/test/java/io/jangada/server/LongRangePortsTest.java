@@ -54,7 +54,7 @@ class LongRangePortsTest {
         try (EtcdServer server = EtcdServer.start(config)) {
             server.ready().get();
             NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1",
-                    server.clientAddresses().getFirst().getPort());
+                    server.clientAddresses().get(0).getPort());
             ManagedChannel channel = scheme.equals("http")
                     ? builder.usePlaintext().build()
                     : builder.sslContext(GrpcSslContexts.forClient()

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
+import static io.jangada.raft.internal.Sequences.backwards;
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -101,7 +103,7 @@ class LongRangeTest {
             page = kv.range(next);
             all.addAll(page.getKvsList());
             next = next.toBuilder()
-                    .setKey(all.getLast().getKey().concat(ByteString.copyFrom(new byte[1])))
+                    .setKey(lastOf(all).getKey().concat(ByteString.copyFrom(new byte[1])))
                     .build();
         } while (page.getMore());
         return all;
@@ -187,7 +189,7 @@ class LongRangeTest {
 
     @Test
     void unreadLongRangeDoesNotBlockOthers() throws Exception {
-        try (RawHttp2 frozen = new RawHttp2(member.server().clientAddresses().getFirst().getPort(),
+        try (RawHttp2 frozen = new RawHttp2(member.server().clientAddresses().get(0).getPort(),
                 0)) {
             for (int stream = 1; stream < 200; stream += 2) {
                 frozen.call(stream, "etcdserverpb.KV/Range", ALL);
@@ -216,7 +218,7 @@ class LongRangeTest {
     @Tag("thorough")
     @Test
     void sortedAndFilteredLongRangesAreCompleteAlsoAsJson() throws Exception {
-        assertAll(ALL.toBuilder().setSortOrder(SortOrder.DESCEND), expected.reversed());
+        assertAll(ALL.toBuilder().setSortOrder(SortOrder.DESCEND), backwards(expected));
         assertAll(ALL.toBuilder().setSortOrder(SortOrder.DESCEND).setSortTarget(SortTarget.MOD)
                 .setLimit(KEYS - 1),
                 expected.stream()
@@ -258,7 +260,7 @@ class LongRangeTest {
     @Test
     void sortedRangeWithALowLimitHoldsOnlyThoseKeys() throws Exception {
         RangeRequest few = ALL.toBuilder().setLimit(10).setSortOrder(SortOrder.DESCEND).build();
-        assertFirst(few, expected.reversed());
+        assertFirst(few, backwards(expected));
         assertFirst(few.toBuilder().setSortTarget(SortTarget.MOD).build(), expected.stream()
                 .sorted(Comparator.comparingLong(KeyValue::getModRevision).reversed()).toList());
         assertFirst(few.toBuilder().setSortTarget(SortTarget.VERSION).build(), expected.stream()
@@ -300,7 +302,7 @@ class LongRangeTest {
         assertThat(answer.getResponses(0).getResponseRange().getCount()).isEqualTo(KEYS);
         TxnResponse nested = answer.getResponses(1).getResponseTxn();
         assertThat(nested.getResponses(0).getResponseRange().getKvsList())
-                .isEqualTo(expected.reversed().subList(0, 2));
+                .isEqualTo(backwards(expected).subList(0, 2));
         assertThat(nested.getResponses(1)).isEqualTo(answer.getResponses(2));
         assertThat(nested.getResponses(2)).isEqualTo(answer.getResponses(0));
         assertThat(answer.getResponses(2).getResponseRange().getKvsList()).isEqualTo(expected);
@@ -327,7 +329,7 @@ class LongRangeTest {
         assertThat(answer.getDeleted()).isEqualTo(put.size());
         assertThat(answer.getPrevKvsList()).isEqualTo(put);
         assertThat(answer.getHeader().getRevision())
-                .isGreaterThan(put.getLast().getModRevision());
+                .isGreaterThan(lastOf(put).getModRevision());
         assertThat(kv.deleteRange(delete).getDeleted()).isZero();
     }
 
@@ -389,7 +391,7 @@ class LongRangeTest {
     }
 
     private HttpRequest.Builder request(String path) {
-        int port = member.server().clientAddresses().getFirst().getPort();
+        int port = member.server().clientAddresses().get(0).getPort();
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
     }
 

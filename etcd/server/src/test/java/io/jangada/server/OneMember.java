@@ -33,7 +33,7 @@ public final class OneMember implements AutoCloseable {
         EtcdServer server = EtcdServer.start(config, options);
         server.ready().get();
         return new OneMember(server, NettyChannelBuilder
-                .forAddress("127.0.0.1", server.clientAddresses().getFirst().getPort())
+                .forAddress("127.0.0.1", server.clientAddresses().get(0).getPort())
                 .usePlaintext().build());
     }
 

@@ -212,7 +212,7 @@ class ReadyTest {
 
     /** Adds a fourth member to the cluster, and returns its configuration. */
     private ServerConfig add(boolean isLearner) throws Exception {
-        String url = "http://127.0.0.1:" + FreePorts.reserve(1).getFirst();
+        String url = "http://127.0.0.1:" + FreePorts.reserve(1).get(0);
         var ignored = ClusterGrpc.newBlockingStub(members.channel(leader)).memberAdd(
                 MemberAddRequest.newBuilder().addPeerURLs(url).setIsLearner(isLearner).build());
         return ServerConfig.builder("m3", folder.resolve("m3"))
@@ -233,7 +233,7 @@ class ReadyTest {
 
     private CompletableFuture<HttpResponse<String>> probe(EtcdServer server, String path) {
         URI uri = URI
-                .create("http://127.0.0.1:" + server.clientAddresses().getFirst().getPort() + path);
+                .create("http://127.0.0.1:" + server.clientAddresses().get(0).getPort() + path);
         return http.sendAsync(HttpRequest.newBuilder(uri).build(),
                 HttpResponse.BodyHandlers.ofString());
     }

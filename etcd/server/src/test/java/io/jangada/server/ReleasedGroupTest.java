@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static io.jangada.server.ReleasedDirectoryWriter.SAVED_SESSIONS;
 import static io.jangada.server.ReleasedGroupWriter.CLUSTER_ID;
 import static io.jangada.server.ReleasedGroupWriter.SESSIONS;
@@ -48,8 +49,8 @@ class ReleasedGroupTest {
                     directory.resolve("library"), SESSIONS);
         }
 
-        assertThat(text.loaded()).as("the snapshot").startsWith(SESSIONS.getFirst())
-                .doesNotContain(SESSIONS.getLast());
+        assertThat(text.loaded()).as("the snapshot").startsWith(SESSIONS.get(0))
+                .doesNotContain(lastOf(SESSIONS));
     }
 
     @ParameterizedTest

@@ -55,7 +55,7 @@ class ServerLimitsTest {
     }
 
     private int port() {
-        return server.clientAddresses().getFirst().getPort();
+        return server.clientAddresses().get(0).getPort();
     }
 
     private long put(String key, int bytes) {

@@ -70,7 +70,7 @@ class TimelinesTest {
     private static List<String> names(Trace trace) {
         assertThat(trace.steps()).isSortedAccordingTo(Comparator.comparingLong(Trace.Step::nanos))
                 .allSatisfy(step -> assertThat(step.thread()).isNotEmpty());
-        assertThat(trace.steps().getFirst().name()).isEqualTo("received");
+        assertThat(trace.steps().get(0).name()).isEqualTo("received");
         return trace.steps().stream().map(Trace.Step::name).toList();
     }
 

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.testkit;
 
+import static io.jangada.wal.internal.Futures.failureOf;
+
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.jangada.api.etcd.StatusResponse;
@@ -24,10 +26,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -194,25 +194,28 @@ public final class EtcdCluster implements AutoCloseable {
 
     /** Starts all stopped members, side by side; see {@link EtcdMember#start}. */
     public void startAll() throws StartException {
-        List<Future<?>> starts = new ArrayList<>();
-        try (ExecutorService threads = Executors.newThreadPerTaskExecutor(
-                Thread.ofPlatform().name("testkit-start-", 0).factory())) {
-            for (EtcdMember member : members) {
-                starts.add(threads.submit(() -> {
-                    member.start();
-                    return member;
-                }));
-            }
-        }
-        for (Future<?> start : starts) {
-            if (start.state() == Future.State.FAILED) {
-                switch (start.exceptionNow()) {
-                    case StartException refused -> throw refused;
-                    case RuntimeException mistake -> throw mistake;
-                    case Throwable other -> throw new IllegalStateException(other);
+        List<CompletableFuture<Void>> starts = members.stream().map(EtcdCluster::beginStart)
+                .toList();
+        starts.forEach(start -> start.exceptionally(ignored -> null).join());
+        for (CompletableFuture<Void> start : starts) {
+            switch (failureOf(start)) {
+                case null -> {
                 }
+                case StartException refused -> throw refused;
+                case RuntimeException mistake -> throw mistake;
+                case Throwable other -> throw new IllegalStateException(other);
             }
         }
+    }
+
+    private static CompletableFuture<Void> beginStart(EtcdMember member) {
+        return CompletableFuture.runAsync(() -> {
+            try {
+                member.start();
+            } catch (StartException refused) {
+                throw new CompletionException(refused);
+            }
+        }, task -> new Thread(task, "testkit-start-" + member.name()).start());
     }
 
     /**

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.testkit;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -52,13 +53,13 @@ class EtcdClusterTest {
     class Within {
         @Test
         void aNestedClassHasTheClusterOfTheOuterOne() {
-            assertThat(ETCD.cluster()).isSameAs(OUTER.getLast());
+            assertThat(ETCD.cluster()).isSameAs(lastOf(OUTER));
         }
     }
 
     @AfterAll
     static void stillThere() {
-        assertThat(ETCD.cluster()).as("after the nested class").isSameAs(OUTER.getLast());
+        assertThat(ETCD.cluster()).as("after the nested class").isSameAs(lastOf(OUTER));
     }
 
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -137,7 +138,7 @@ class EtcdClusterTest {
     @Test
     void aMemberOfAClosedClusterLeavesNoFolderBehind() throws Exception {
         EtcdCluster gone = EtcdCluster.builder().start();
-        EtcdMember member = gone.members().getFirst();
+        EtcdMember member = gone.members().get(0);
         gone.close();
         assertThatThrownBy(member::start).isInstanceOf(IllegalStateException.class)
                 .hasMessageEndingWith("is closed");
@@ -147,7 +148,7 @@ class EtcdClusterTest {
     @Test
     void membersOfAnotherClusterAreNotCutOffHere() throws Exception {
         try (EtcdCluster other = EtcdCluster.builder().start()) {
-            EtcdMember stranger = other.members().getFirst();
+            EtcdMember stranger = other.members().get(0);
             assertThatThrownBy(() -> ETCD.cluster().partition(stranger))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageStartingWith("m1 at ")

@@ -85,7 +85,7 @@ class EtcdExtensionTest {
         @RepeatedTest(2)
         void outer() {
             see(etcd());
-            etcd().cluster().members().getFirst().stop();
+            etcd().cluster().members().get(0).stop();
         }
 
         @Nested
@@ -143,7 +143,8 @@ class EtcdExtensionTest {
             BOTH.await(1, TimeUnit.MINUTES);
             see(etcd);
             assertThatThrownBy(CompletableFuture.supplyAsync(etcd::cluster,
-                    Thread.ofPlatform()::start)::join).hasMessageContaining("2 tests are running");
+                    task -> new Thread(task).start())::join)
+                    .hasMessageContaining("2 tests are running");
             BOTH.await(1, TimeUnit.MINUTES);
         }
     }
@@ -174,7 +175,7 @@ class EtcdExtensionTest {
     static class EndsLast extends Base {
         @Test
         void keepsItsFault() throws Exception {
-            ETCD.cluster().members().getFirst().stop();
+            ETCD.cluster().members().get(0).stop();
             BOTH.await(1, TimeUnit.MINUTES);
             ENDED_CLASSES.acquire();
 

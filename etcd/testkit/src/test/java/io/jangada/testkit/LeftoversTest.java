@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -21,7 +20,6 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -62,14 +60,13 @@ class LeftoversTest {
         }
     }
 
-    private static Set<Long> threads() {
-        return Thread.getAllStackTraces().keySet().stream().map(Thread::threadId)
-                .collect(Collectors.toCollection(TreeSet::new));
+    private static Set<Thread> threads() {
+        return Thread.getAllStackTraces().keySet();
     }
 
-    private static List<String> threadsBeside(Set<Long> before) {
+    private static List<String> threadsBeside(Set<Thread> before) {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> !before.contains(thread.threadId())).map(Thread::getName)
+                .filter(thread -> !before.contains(thread)).map(Thread::getName)
                 .filter(name -> !OF_THE_JDK.matcher(name).matches()).sorted().toList();
     }
 
@@ -104,7 +101,7 @@ class LeftoversTest {
     @Tag("thorough")
     @Test
     void stoppedClustersLeaveNoThreadNoFileAndNoStackTrace() throws Exception {
-        Set<Long> threads = threads();
+        Set<Thread> threads = threads();
         startAndStop(3); // What a JVM makes once is there afterwards.
         await(() -> threadsBeside(threads).isEmpty());
         threads.addAll(threads());
@@ -138,7 +135,7 @@ class LeftoversTest {
 
     @Test
     void clustersInVirtualTimeStopWithoutAStackTrace() {
-        Set<Long> threads = threads();
+        Set<Thread> threads = threads();
         try (Traces traces = new Traces()) {
             for (int seed = 0; seed < CLUSTERS; seed++) {
                 try (var cluster = RaftCluster.start(3, seed, Nothing::new,

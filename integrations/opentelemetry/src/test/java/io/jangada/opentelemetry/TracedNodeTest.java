@@ -63,7 +63,7 @@ class TracedNodeTest {
         cluster.await(proposed);
 
         assertThat(ended()).containsExactly("jangada.propose UNSET applied null");
-        SpanData span = TELEMETRY.getSpans().getFirst();
+        SpanData span = TELEMETRY.getSpans().get(0);
         assertThat(span.getParentSpanId()).isEqualTo(request.getSpanContext().getSpanId());
         assertThat(List.of("member", "command.size", "index"))
                 .map(key -> span.getAttributes().get(AttributeKey.longKey("jangada." + key)))

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
+import static io.jangada.raft.internal.Sequences.removeFirst;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.client.internal.Operation;
@@ -61,7 +62,7 @@ final class ClientSession {
         }
         isAdvancing = true;
         while (current != null && current.hasRoom() && !waiting.isEmpty()) {
-            waiting.removeFirst().send(current);
+            removeFirst(waiting).send(current);
         }
         isAdvancing = false;
         if (waiting.isEmpty() && opening != null) {
@@ -85,7 +86,7 @@ final class ClientSession {
         public void ended(CallResult refusal) {
             opening = null;
             while (!waiting.isEmpty()) {
-                waiting.removeFirst().caller.accept(refusal);
+                removeFirst(waiting).caller.accept(refusal);
             }
         }
     }

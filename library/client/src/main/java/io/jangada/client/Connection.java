@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
+import static io.jangada.raft.internal.Sequences.removeFirst;
+import static io.jangada.raft.internal.Sequences.removeFirstEntry;
+
 import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.Frames;
@@ -66,7 +69,7 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
     private void drain() {
         while (!hasEnded && welcome != null && channel != null && channel.isWritable()
                 && !unsent.isEmpty()) {
-            Attempt attempt = unsent.removeFirst();
+            Attempt attempt = removeFirst(unsent);
             if (attempt.bodyBytes() > welcome.messageBytesMax()) {
                 attempt.fail(Failure.INVALID, "the request has " + attempt.bodyBytes()
                         + " bytes, but the host's messageBytesMax is " + welcome.messageBytesMax()
@@ -193,10 +196,10 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
         }
         hasEnded = true;
         while (!sent.isEmpty()) {
-            sent.pollFirstEntry().getValue().fail(Failure.UNKNOWN, reason);
+            removeFirstEntry(sent).getValue().fail(Failure.UNKNOWN, reason);
         }
         while (!unsent.isEmpty()) {
-            unsent.removeFirst().fail(failure, reason);
+            removeFirst(unsent).fail(failure, reason);
         }
         host.disconnected(new Outcome.Failed(failure, reason));
         if (channel != null) {

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
+import static io.jangada.raft.internal.Sequences.backwards;
+import static io.jangada.raft.internal.Sequences.removeFirstEntry;
 import static java.util.Objects.requireNonNull;
 
 import java.util.LinkedHashMap;
@@ -55,7 +57,7 @@ final class Requests {
             return new RemoteGroup(dialer, route, new ClientSession(dialer, route));
         });
         if (groups.size() > GROUPS_MAX) {
-            groups.pollFirstEntry();
+            removeFirstEntry(groups);
         }
         return group;
     }
@@ -69,8 +71,11 @@ final class Requests {
     /** Ends the newest requests first: the end of an older call would let a waiting one begin. */
     void close() {
         isClosed = true;
-        while (!open.isEmpty()) {
-            open.lastEntry().getValue().request().giveUp(CLOSED);
+        for (long id : backwards(open.keySet())) {
+            Timed timed = open.get(id);
+            if (timed != null) { // One request may end another.
+                timed.request().giveUp(CLOSED);
+            }
         }
     }
 }

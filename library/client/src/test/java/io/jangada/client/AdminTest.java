@@ -2,6 +2,7 @@
 package io.jangada.client;
 
 import static io.jangada.client.TestHosts.ADD;
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -63,15 +64,15 @@ class AdminTest {
         assertThat(admin.show(1).leader(1).orElseThrow().status().memberId()).isEqualTo(3);
         assertThat(admin.move(1, 3, join(4)).voters()).containsExactly(1L, 2L, 4L);
         assertThat(admin.compare(1).checksums()).containsOnlyKeys(1L, 2L, 4L);
-        groups.getLast().node()
-                .read(Consistency.LINEARIZABLE, () -> groups.getLast().counter().apply(ADD)).join();
+        lastOf(groups).node()
+                .read(Consistency.LINEARIZABLE, () -> lastOf(groups).counter().apply(ADD)).join();
         assertThat(admin.compare(1).differing()).containsExactly(2L);
         assertThat(admin.takeSnapshot(1, 4).confState().voters()).contains(4L);
         assertThat(admin.export(1, 4, "backup").last().index()).isPositive();
         assertThat(directory.resolve("backup")).isNotEmptyFile();
         assertThat(admin.remove(1, 2).voters()).containsExactly(1L, 4L);
         Member renamed = Member.of(4,
-                "localhost:" + hosts.get(4).member().addresses().getFirst().port());
+                "localhost:" + hosts.get(4).member().addresses().get(0).port());
         var unanswered = new AdminCall(AdminCall.Verb.ADD_VOTER, 0, List.of(renamed), "",
                 TestHosts.LONG);
         assertThat(AdminClient.made(unanswered, 1, admin.show(1))).as("another address").isEmpty();
@@ -110,7 +111,7 @@ class AdminTest {
 
         assertThat(survey.groups()).hasSize(AdminAnswers.PAGE_GROUPS_MAX + 1)
                 .isEqualTo(host.startedGroups());
-        assertThat(survey.members(7).getFirst().problems()).map(GroupProblem::kind)
+        assertThat(survey.members(7).get(0).problems()).map(GroupProblem::kind)
                 .contains(GroupProblem.NO_LEADER);
         assertThat(survey.unanswered()).containsOnlyKeys(hosts.get(2).relay().address());
     }
@@ -132,7 +133,7 @@ class AdminTest {
     @Test
     void changeGoesThroughAFollowerIfTheLeadersHostRefusesTheCaller() throws Exception {
         hosts.open(2, it -> it.admin(AdminAccess.loopback()));
-        RaftNode<?> leader = hosts.begin(1, 1).getFirst().node();
+        RaftNode<?> leader = hosts.begin(1, 1).get(0).node();
         leader.readIndex().join();
         assertThat(leader.membership().addLearner(join(2)).join())
                 .isInstanceOf(ChangeResult.Done.class);

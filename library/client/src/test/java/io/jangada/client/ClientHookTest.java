@@ -45,7 +45,7 @@ class ClientHookTest {
 
     @Test
     void hookRefusesOrRewritesEachRequest() throws IOException {
-        TestHosts.Group group = hosts.begin(1, 1).getFirst();
+        TestHosts.Group group = hosts.begin(1, 1).get(0);
         List<ClientRequest> seen = new CopyOnWriteArrayList<>();
         hosts.get(1).service().serve(group.node(), group.counter(), group.counter()::query,
                 new ClientHook() {
@@ -75,16 +75,16 @@ class ClientHookTest {
                 .contains("INVALID", "no such right");
 
         assertThat(TestHosts.count(client, Consistency.LINEARIZABLE)).isOne();
-        assertThat(seen.getFirst().caller().address().getAddress().isLoopbackAddress()).isTrue();
-        assertThat(seen.getFirst().caller().commonName()).isEmpty();
-        assertThat(Duration.between(seen.getFirst().time(), Instant.now()).abs())
+        assertThat(seen.get(0).caller().address().getAddress().isLoopbackAddress()).isTrue();
+        assertThat(seen.get(0).caller().commonName()).isEmpty();
+        assertThat(Duration.between(seen.get(0).time(), Instant.now()).abs())
                 .isLessThan(TestHosts.LONG);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void commandOfALaterVersionIsRefused(boolean byHook) throws IOException {
-        TestHosts.Group group = hosts.begin(1, 1).getFirst();
+        TestHosts.Group group = hosts.begin(1, 1).get(0);
         RaftClient client = hosts.client();
         TestHosts.applied(client.call(1, ADD));
         if (byHook) {
@@ -100,7 +100,7 @@ class ClientHookTest {
 
     @Test
     void clientsOfBothVersionsHearOfAFailedGroupUntilItIsDestroyed() throws IOException {
-        TestHosts.Group group = hosts.begin(1, 1).getFirst();
+        TestHosts.Group group = hosts.begin(1, 1).get(0);
         group.node().propose(SessionStateMachine.plain(Bytes.utf8("throw"))).join();
         hosts.get(1).host().stop(1).join();
         RawClient old = hosts.closing(new RawClient(hosts.get(1).service().address()));

@@ -133,7 +133,7 @@ class ClientServiceTest {
 
     @Test
     void hostDropsAnswersThatAClientDoesNotRead() throws IOException {
-        var group = hosts.begin(1, 1).getFirst();
+        var group = hosts.begin(1, 1).get(0);
         Bytes answer = Bytes.wrap(new byte[1 << 20]);
         hosts.get(1).service().serve(group.node(), group.counter(), query -> answer);
         applied(hosts.client().call(1, ADD));
@@ -155,7 +155,7 @@ class ClientServiceTest {
 
     @Test
     void moreBytesThanTheHostHoldsAtOncePassInBothDirections() throws IOException {
-        var group = hosts.begin(1, 1).getFirst();
+        var group = hosts.begin(1, 1).get(0);
         hosts.get(1).service().serve(group.node(), group.counter(), query -> query);
         RaftClient client = hosts.client(hosts.get(1).service().address(), it -> it);
         Bytes query = Bytes.wrap(new byte[1 << 20]);
@@ -184,8 +184,8 @@ class ClientServiceTest {
 
     @Test
     void membersHaveTheSamePortByDefaultAndAreNamedOnlyOnce() throws IOException {
-        var group = hosts.begin(1, 1).getFirst();
-        HostPort address = new HostPort("127.0.0.1", FreePorts.reserve(1).getFirst());
+        var group = hosts.begin(1, 1).get(0);
+        HostPort address = new HostPort("127.0.0.1", FreePorts.reserve(1).get(0));
         hosts.closing(ClientService.builder(hosts.get(1).host(), address).open())
                 .serve(group.node(), group.counter(), group.counter()::query);
         RawClient client = hosts.closing(new RawClient(address)).greet();
@@ -201,7 +201,7 @@ class ClientServiceTest {
 
     @Test
     void mistakesInTheSettingsAreNamed() throws IOException {
-        var group = hosts.begin(1, 1).getFirst();
+        var group = hosts.begin(1, 1).get(0);
         var other = hosts.open(2, it -> it);
         HostPort taken = other.service().address();
         var missing = new TlsClient(Optional.of(directory.resolve("none.pem")), Optional.empty(),

@@ -37,7 +37,7 @@ class ExactlyOnceTest {
 
     @Test
     void callWithALostAnswerIsAppliedOnceAndGetsItsFirstResult() throws IOException {
-        Counter counter = hosts.begin(1, 1).getFirst().counter();
+        Counter counter = hosts.begin(1, 1).get(0).counter();
         RaftClient client = hosts.client();
         var call = appliedWithoutAnswer(client, counter);
         var overlapping = client.call(1, ADD);
@@ -65,7 +65,7 @@ class ExactlyOnceTest {
     @Test
     void callIsUnknownIfItsSessionExpiresAfterALostAnswer() throws IOException {
         hosts.keepOneSession();
-        Counter counter = hosts.begin(1, 1).getFirst().counter();
+        Counter counter = hosts.begin(1, 1).get(0).counter();
         RaftClient client = hosts.client();
         var call = appliedWithoutAnswer(client, counter);
         applied(hosts.client(hosts.get(1).service().address(), it -> it).call(1, ADD));
@@ -79,7 +79,7 @@ class ExactlyOnceTest {
 
     @Test
     void sessionOfADestroyedGroupIsNotMistakenForOneOfItsSuccessor() throws IOException {
-        var node = hosts.begin(1, 1).getFirst().node();
+        var node = hosts.begin(1, 1).get(0).node();
         RaftClient old = hosts.client();
         applied(old.call(1, ADD));
         node.stop().join();
@@ -94,7 +94,7 @@ class ExactlyOnceTest {
 
     @Test
     void timeoutAndCloseLeaveSentCallsUnknownAndRefuseTheOthers() throws IOException {
-        Counter counter = hosts.begin(1, 1).getFirst().counter();
+        Counter counter = hosts.begin(1, 1).get(0).counter();
         RaftClient client = hosts.client();
         var sent = appliedWithoutAnswer(client, counter);
         var withoutSession = client.call(2, ADD);
@@ -112,7 +112,7 @@ class ExactlyOnceTest {
 
     @Test
     void callsBeyondTheLimitOfASessionWait() throws IOException {
-        Counter counter = hosts.begin(1, 1).getFirst().counter();
+        Counter counter = hosts.begin(1, 1).get(0).counter();
         RaftClient client = hosts.client();
         var calls = new ArrayList<>(List.of(appliedWithoutAnswer(client, counter)));
         IntStream.range(0, Session.OPEN_MAX).forEach(ignored -> calls.add(client.call(1, ADD)));
@@ -127,7 +127,7 @@ class ExactlyOnceTest {
 
     @Test
     void readsWriteNothingAndCallsShareOneSession() throws IOException {
-        var node = hosts.begin(1, 1).getFirst().node();
+        var node = hosts.begin(1, 1).get(0).node();
         RaftClient client = hosts.client();
         count(hosts.client(), Consistency.LINEARIZABLE);
         long before = ((ReadResult.Ready) node.readIndex().join()).index();

@@ -5,6 +5,7 @@ import static io.jangada.client.TestHosts.ADD;
 import static io.jangada.client.TestHosts.LONG;
 import static io.jangada.client.TestHosts.applied;
 import static io.jangada.client.TestHosts.count;
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.HostPort;
@@ -45,8 +46,8 @@ class RoutingTest {
         var groups = hosts.begin(1, 3);
         RaftClient client = hosts.client();
         applied(client.call(1, ADD));
-        while (groups.getFirst().node().status().leader() != 3) {
-            groups.getFirst().node().transferLeadership(3).join();
+        while (groups.get(0).node().status().leader() != 3) {
+            groups.get(0).node().transferLeadership(3).join();
         }
         applied(client.call(1, ADD));
         long before = hosts.get(3).relay().requestBytes();
@@ -55,7 +56,7 @@ class RoutingTest {
 
         hosts.get(3).relay().loseAnswers();
         var calls = IntStream.range(0, 200).mapToObj(ignored -> client.call(1, ADD)).toList();
-        groups.getLast().counter().reaching(4).join();
+        lastOf(groups).counter().reaching(4).join();
         hosts.get(3).kill();
 
         assertThat(calls.stream().map(TestHosts::applied)).doesNotHaveDuplicates();
@@ -69,14 +70,14 @@ class RoutingTest {
         var groups = hosts.begin(1, 3);
         RaftClient client = hosts.client();
         applied(client.call(1, ADD));
-        while (groups.getFirst().node().status().leader() != 3) {
-            groups.getFirst().node().transferLeadership(3).join();
+        while (groups.get(0).node().status().leader() != 3) {
+            groups.get(0).node().transferLeadership(3).join();
         }
         applied(client.call(1, ADD));
 
         hosts.get(3).relay().loseAnswers();
         var calls = IntStream.range(0, 200).mapToObj(ignored -> client.call(1, ADD)).toList();
-        groups.getLast().counter().reaching(3).join();
+        lastOf(groups).counter().reaching(3).join();
         if (closesPortFirst) {
             hosts.get(3).service().close();
         }
@@ -90,7 +91,7 @@ class RoutingTest {
     @Tag("thorough")
     @Test
     void leaderThatHangsIsPassedOverAndDisconnected() throws IOException {
-        var node = hosts.begin(1, 2).getFirst().node();
+        var node = hosts.begin(1, 2).get(0).node();
         RaftClient client = hosts.client(hosts.get(1).relay().address(),
                 it -> it.attemptTimeout(Duration.ofMillis(400)));
         applied(client.call(1, ADD));
@@ -106,7 +107,7 @@ class RoutingTest {
     @Tag("thorough")
     @Test
     void groupIsFoundAfterItHasMovedAwayFromAllSeeds() throws IOException {
-        var node = hosts.begin(1, 1).getFirst().node();
+        var node = hosts.begin(1, 1).get(0).node();
         RaftClient idle = hosts.client();
         RaftClient active = hosts.client();
         applied(idle.call(1, ADD));
@@ -139,7 +140,7 @@ class RoutingTest {
         long index = ((CallResult.Applied) client.call(1, ADD).join()).index();
         assertThat(count(client, Consistency.LINEARIZABLE)).isOne();
         assertThat(count(client, Consistency.within(LONG))).isOne();
-        groups.getFirst().counter().reaching(1).join();
+        groups.get(0).counter().reaching(1).join();
 
         hosts.get(2).kill();
 
@@ -168,7 +169,7 @@ class RoutingTest {
 
     @Test
     void callWaitsForAGroupThatIsNotServedYet() throws IOException {
-        var group = hosts.begin(1, 1).getFirst();
+        var group = hosts.begin(1, 1).get(0);
         RaftClient client = hosts.client();
         applied(client.call(1, ADD));
         hosts.get(1).service().withdraw(1);

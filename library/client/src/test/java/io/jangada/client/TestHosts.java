@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
+import static io.jangada.raft.internal.Sequences.backwards;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -148,7 +149,7 @@ final class TestHosts implements AfterEachCallback {
 
     @Override
     public void afterEach(ExtensionContext context) throws Exception {
-        for (AutoCloseable resource : opened.reversed()) {
+        for (AutoCloseable resource : backwards(opened)) {
             resource.close();
         }
     }

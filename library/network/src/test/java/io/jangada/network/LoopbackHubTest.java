@@ -134,7 +134,7 @@ class LoopbackHubTest {
         assertThat(parcels).extracting(Courier.Parcel::to).containsExactly(2L, 2L);
 
         kept.forEach(Runnable::run);
-        kept.getFirst().run();
+        kept.get(0).run();
         run();
         assertThat(listener.received).containsExactly(Samples.numbered(1, 2, 1),
                 Samples.numbered(1, 2, 1));

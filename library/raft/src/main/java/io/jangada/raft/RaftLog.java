@@ -1,5 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
@@ -126,13 +128,13 @@ final class RaftLog {
         if (entries.isEmpty()) {
             return;
         }
-        long before = entries.getFirst().index() - 1;
+        long before = entries.get(0).index() - 1;
         Invariant.check(before >= committed,
                 "an append after index %s would replace entries that are committed up to index %s",
                 before,
                 committed);
         unstable.truncateAndAppend(entries);
-        tracer.appended(entries.getLast().id());
+        tracer.appended(lastOf(entries).id());
     }
 
     /**
@@ -340,7 +342,7 @@ final class RaftLog {
             return stable;
         }
         List<Entry> rest = unstable.slice(unstable.offset(), to, left);
-        if (rest.getFirst().encodedBytes() > left) {
+        if (rest.get(0).encodedBytes() > left) {
             return stable;
         }
         var both = new ArrayList<Entry>(stable.size() + rest.size());

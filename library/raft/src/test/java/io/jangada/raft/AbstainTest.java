@@ -109,11 +109,11 @@ class AbstainTest {
         node.raft.step(new LocalEvent.PeerForgot(2));
         assertThat(progress.match()).isZero();
         Message.AppendRequest probe = node
-                .messages(Message.AppendRequest.class).getFirst();
+                .messages(Message.AppendRequest.class).get(0);
         assertThat(probe.previous().index()).isEqualTo(3);
         node.raft.step(new Message.AppendReject(2, 1, 1, 3, TestNode.id(1, 1)));
         Message.AppendRequest next = node
-                .messages(Message.AppendRequest.class).getFirst();
+                .messages(Message.AppendRequest.class).get(0);
         assertThat(next.previous().index()).isEqualTo(1);
         assertThat(next.entries()).hasSize(2);
     }

@@ -21,9 +21,9 @@ final class CommitInElectionsTest {
     private static TestNode member(long id, ConfState members, long committed) {
         var storage = MemoryStorage.withConfState(members);
         ConfChange change = TestNode.change(ConfChangeType.ADD_LEARNER_NODE, 2);
-        storage.append(List.of(TestNode.entries(1, 1).getFirst(),
+        storage.append(List.of(TestNode.entries(1, 1).get(0),
                 new Entry(1, 2, change.entryType(), ConfChangeCodec.encode(change)),
-                TestNode.entries(3, 1).getFirst()));
+                TestNode.entries(3, 1).get(0)));
         storage.setHardState(new HardState(1, 0, committed));
         return new TestNode(storage, id, options -> options);
     }
@@ -38,7 +38,7 @@ final class CommitInElectionsTest {
         assertThat(answer).containsExactly(
                 new Message.VoteResponse(2, 1, 2, false, TestNode.id(3, 1)));
 
-        candidate.raft.step(answer.getFirst());
+        candidate.raft.step(answer.get(0));
         assertThat(candidate.raft.roleName()).isEqualTo(RoleName.FOLLOWER);
         candidate.applyCommitted();
         candidate.apply(ConfChangeType.ADD_LEARNER_NODE, 2);

@@ -181,7 +181,7 @@ final class DisruptionTest {
         network.raft(3).step(new Message.Heartbeat(1, 3, 2, 0, 0));
         List<Message> answers = network.node(3).messages();
         assertThat(answers).containsExactly(new Message.AppendResponse(3, 1, 3, 0));
-        network.step(answers.getFirst());
+        network.step(answers.get(0));
         assertRoles(network, RoleName.FOLLOWER, RoleName.FOLLOWER, RoleName.CANDIDATE);
         assertTerms(network, 3, 2, 3);
     }

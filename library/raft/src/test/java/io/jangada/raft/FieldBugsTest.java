@@ -106,7 +106,7 @@ final class FieldBugsTest {
     void aReadAskedAgainUnderItsContextNeedsAQuorumOfItsOwn() {
         TestNode leader = leader();
         leader.raft.role().readIndex(1, READ);
-        long first = leader.messages(Message.Heartbeat.class).getFirst().readPosition();
+        long first = leader.messages(Message.Heartbeat.class).get(0).readPosition();
         leader.propose("between the two");
         leader.messages();
         leader.raft.step(new Message.AppendResponse(2, 1, 1, 2));

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.confchange.ConfChangeCodec;
@@ -152,9 +153,9 @@ final class HostileClusterTest {
         network.addAll(ready.messages());
         ready.storageAppend().ifPresent(member.writes::add);
         ready.storageApply().ifPresent(apply -> {
-            long first = apply.entries().getFirst().index();
+            long first = apply.entries().get(0).index();
             assertThat(first).as("handed out in order").isGreaterThan(member.handedOut);
-            member.handedOut = apply.entries().getLast().index();
+            member.handedOut = lastOf(apply.entries()).index();
             committed += apply.entries().size();
             apply.entries().forEach(entry -> apply(member, entry));
             member.core.step(apply.done());

@@ -63,7 +63,7 @@ final class LeaderSendingTest {
         leader.raft.step(response);
         List<Message.AppendRequest> sent = appends(leader);
         assertThat(sent).hasSize(1);
-        long last = sent.getFirst().previous().index() + sent.getFirst().entries().size();
+        long last = sent.get(0).previous().index() + sent.get(0).entries().size();
         assertThat(last).isEqualTo(4);
         leader.raft.step(new Message.AppendResponse(2, 1, 4, last));
         leader.messages();

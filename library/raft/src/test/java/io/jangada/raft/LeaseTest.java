@@ -36,7 +36,7 @@ final class LeaseTest {
 
     private static long heartbeat(TestNode leader) {
         leader.tick(1);
-        return leader.messages(Message.Heartbeat.class).getFirst().readPosition();
+        return leader.messages(Message.Heartbeat.class).get(0).readPosition();
     }
 
     private static boolean isAnsweredAtOnce(TestNode leader) {
@@ -63,7 +63,7 @@ final class LeaseTest {
     void readsFallBackToAQuorumAndOpenTheLeaseAgain() {
         TestNode leader = leader(0);
         assertThat(isAnsweredAtOnce(leader)).isFalse();
-        long position = leader.messages(Message.Heartbeat.class).getFirst().readPosition();
+        long position = leader.messages(Message.Heartbeat.class).get(0).readPosition();
         at(leader, 100);
         leader.raft.step(new Message.HeartbeatResponse(3, 1, 1, position));
         assertThat(leader.raft.readStates()).containsExactly(new ReadState(1, READ));
@@ -164,7 +164,7 @@ final class LeaseTest {
         leader.apply(ConfChangeType.ADD_NODE, 4);
         leader.messages();
         assertThat(isAnsweredAtOnce(leader)).isFalse();
-        long position = leader.messages(Message.Heartbeat.class).getFirst().readPosition();
+        long position = leader.messages(Message.Heartbeat.class).get(0).readPosition();
         leader.raft.step(new Message.HeartbeatResponse(2, 1, 1, position));
         assertThat(isAnsweredAtOnce(leader)).as("2 of 4").isFalse();
         leader.raft.step(new Message.HeartbeatResponse(4, 1, 1, position));

@@ -45,9 +45,9 @@ final class LogConvergenceTest {
             follower.storage.compact(compactedTo); // Nothing is committed: this cannot happen.
         }
         follower.raft.step(new Message.Heartbeat(1, 2, 9, 0, 0));
-        leader.raft.step(follower.messages().getFirst());
-        follower.raft.step(leader.messages().getFirst());
-        var reject = follower.messages(Message.AppendReject.class).getFirst();
+        leader.raft.step(follower.messages().get(0));
+        follower.raft.step(leader.messages().get(0));
+        var reject = follower.messages(Message.AppendReject.class).get(0);
         assertThat(reject.hint()).isEqualTo(id(hint));
         leader.raft.step(reject);
         assertThat(leader.messages(Message.AppendRequest.class)).singleElement().satisfies(
@@ -60,15 +60,15 @@ final class LogConvergenceTest {
         TestNode follower = TestNode.of(2, 1, 2).follower(1, 1);
         leader.progress(2).becomeReplicate();
         leader.propose("one");
-        Message first = leader.messages().getFirst();
+        Message first = leader.messages().get(0);
         leader.propose("two");
-        Message second = leader.messages().getFirst();
+        Message second = leader.messages().get(0);
 
         follower.raft.step(second);
-        Message rejected = follower.messages().getFirst();
+        Message rejected = follower.messages().get(0);
         assertThat(rejected).isEqualTo(new Message.AppendReject(2, 1, 1, 2, EntryId.ZERO));
         follower.raft.step(first);
-        Message accepted = follower.messages().getFirst();
+        Message accepted = follower.messages().get(0);
         assertThat(accepted).isEqualTo(new Message.AppendResponse(2, 1, 1, 2));
 
         leader.raft.step(accepted);

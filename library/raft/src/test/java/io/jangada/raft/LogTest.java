@@ -309,7 +309,7 @@ final class LogTest {
             assertThat(page.size() == 1 || bytes <= pageBytes).isTrue();
             read.addAll(page);
             if (read.size() < 99) {
-                int next = range(101 + read.size(), 102 + read.size(), 0).getFirst()
+                int next = range(101 + read.size(), 102 + read.size(), 0).get(0)
                         .encodedBytes();
                 assertThat(bytes + next).isGreaterThan(pageBytes);
             }

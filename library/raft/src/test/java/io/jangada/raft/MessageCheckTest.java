@@ -21,7 +21,7 @@ class MessageCheckTest {
     }
 
     private static Entry entry(long term, long index) {
-        return TestNode.entries(index, term).getFirst();
+        return TestNode.entries(index, term).get(0);
     }
 
     private static Message snapshot(EntryId id, ConfState confState) {

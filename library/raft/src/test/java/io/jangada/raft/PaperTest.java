@@ -196,7 +196,7 @@ final class PaperTest {
         assertThat(node.logTerms()).isEqualTo(TestNode.entries(1, terms(whole)).stream()
                 .map(Entry::term).toList());
         List<Entry> next = node.raft.log().unstable().nextEntries();
-        assertThat(next.isEmpty() ? 0 : next.getFirst().index()).isEqualTo(unstable);
+        assertThat(next.isEmpty() ? 0 : next.get(0).index()).isEqualTo(unstable);
     }
 
     private static long[] terms(String text) {

@@ -264,7 +264,7 @@ final class ReplicationTest {
         assertThat(leader.messages(Message.AppendRequest.class)).isEmpty();
 
         leader.raft.step(new LocalEvent.PeerFull(2, false));
-        Message.AppendRequest next = leader.messages(Message.AppendRequest.class).getFirst();
+        Message.AppendRequest next = leader.messages(Message.AppendRequest.class).get(0);
         assertThat(next.to()).isEqualTo(2);
         assertThat(next.entries()).hasSize(1);
     }

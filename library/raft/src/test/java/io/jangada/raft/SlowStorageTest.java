@@ -105,10 +105,10 @@ final class SlowStorageTest {
         leader.raft.step(new Message.AppendReject(1, 9, 1, 3, new EntryId(1, 2)));
         var again = leader.messages(Message.AppendRequest.class);
         assertThat(again).as("one probe, from what was acknowledged").hasSize(1);
-        assertThat(again.getFirst().previous().index()).isEqualTo(2);
+        assertThat(again.get(0).previous().index()).isEqualTo(2);
         leader.raft.step(new Message.AppendResponse(1, 9, 1, 3));
         assertThat(leader.messages(Message.AppendRequest.class)).last()
-                .satisfies(next -> assertThat(next.entries().getFirst().index()).isEqualTo(4));
+                .satisfies(next -> assertThat(next.entries().get(0).index()).isEqualTo(4));
     }
 
     private RawNode leader(RaftConfig config) {

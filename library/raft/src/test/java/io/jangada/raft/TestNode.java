@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.confchange.ConfChangeCodec;
@@ -185,7 +186,7 @@ final class TestNode {
         storage.append(entries);
         raft.log().unstable().acceptInProgress();
         if (!entries.isEmpty()) {
-            raft.log().unstable().stableTo(entries.getLast().id());
+            raft.log().unstable().stableTo(lastOf(entries).id());
         }
         return this;
     }
@@ -194,7 +195,7 @@ final class TestNode {
     List<Entry> applyCommitted() {
         List<Entry> committed = raft.log().nextCommitted(true);
         if (!committed.isEmpty()) {
-            raft.log().acceptApplying(committed.getLast().index(), Entry.encodedBytes(committed),
+            raft.log().acceptApplying(lastOf(committed).index(), Entry.encodedBytes(committed),
                     true);
             raft.step(new LocalEvent.StorageApplied(committed));
         }

@@ -238,7 +238,7 @@ public final class RaftNode<R> {
      * @throws IllegalArgumentException if {@code within} is not positive, or above a year
      */
     public CompletableFuture<StateComparison> compareMembers(Duration within) {
-        if (!within.isPositive() || within.toDays() > 365) {
+        if (within.compareTo(Duration.ZERO) <= 0 || within.toDays() > 365) {
             throw new IllegalArgumentException(
                     "the timeout 'within' is " + within + ", must be between 1 ns and 365 days");
         }

@@ -56,7 +56,7 @@ public final class Session<R> {
     @SuppressWarnings("unchecked") // The result is taken out of a SessionAnswer<R>.
     public static <R> CompletableFuture<ProposalResult<R>> callOnce(RaftNode<SessionAnswer<R>> node,
             Bytes command, int version, Duration within) {
-        if (!within.isPositive() || within.toDays() > 365) {
+        if (within.compareTo(Duration.ZERO) <= 0 || within.toDays() > 365) {
             throw new IllegalArgumentException(
                     "the timeout 'within' is " + within + ", must be between 1 ns and 365 days");
         }

@@ -186,9 +186,9 @@ class EmbeddingTutorialTest {
             host.declareNew(config.group());
             nodes.add(host.start(config, new MemoryStateMachine<>(new Stock())));
         }
-        assertThat(tell(nodes.getFirst().propose(Bytes.utf8("pears 2")).join())).isEqualTo("now 2");
+        assertThat(tell(nodes.get(0).propose(Bytes.utf8("pears 2")).join())).isEqualTo("now 2");
 
-        RaftHost host = hosts.getFirst();
+        RaftHost host = hosts.get(0);
         host.stop(config.group()).join();
         for (HostedGroup stored : host.groups()) {
             host.start(stored.config().build(), new MemoryStateMachine<>(new Stock()));
@@ -237,7 +237,12 @@ class EmbeddingTutorialTest {
 
     private static void runsOnVirtualThreadsAndEventLoops(RaftNode<Integer> node)
             throws Exception {
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        var threads = (ExecutorService) Executors.class
+                .getMethod(Runtime.version().feature() < 21
+                        ? "newCachedThreadPool"
+                        : "newVirtualThreadPerTaskExecutor")
+                .invoke(null);
+        try {
             List<Future<String>> all = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 all.add(threads.submit(() -> tell(node.propose(Bytes.utf8("pears 1")).join())));
@@ -245,14 +250,19 @@ class EmbeddingTutorialTest {
             for (Future<String> one : all) {
                 assertThat(one.get()).startsWith("now ");
             }
+        } finally {
+            threads.shutdown();
         }
 
-        try (ExecutorService loop = Executors.newSingleThreadExecutor()) {
+        ExecutorService loop = Executors.newSingleThreadExecutor();
+        try {
             LinkedBlockingQueue<String> answers = new LinkedBlockingQueue<>();
             CompletableFuture<Void> done = node.propose(Bytes.utf8("pears 1"))
                     .thenAcceptAsync(result -> answers.add(tell(result)), loop);
             done.join();
             assertThat(answers).containsExactly("now 101");
+        } finally {
+            loop.shutdown();
         }
     }
 
@@ -371,7 +381,7 @@ class EmbeddingTutorialTest {
     @Tag("thorough")
     void oneSurvivorRecoversItsGroupInPlace() throws IOException {
         GroupConfig config = GroupConfig.builder(1, GroupStart.NEW, openThree()).build();
-        RaftHost host = hosts.getFirst();
+        RaftHost host = hosts.get(0);
         RaftNode<Integer> node = host.start(config, new MemoryStateMachine<>(new Stock()));
         for (RaftHost other : hosts.subList(1, 3)) {
             other.start(config, new MemoryStateMachine<>(new Stock()));

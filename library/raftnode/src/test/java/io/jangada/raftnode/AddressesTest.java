@@ -70,7 +70,7 @@ class AddressesTest {
         hosts.pause();
 
         assertThat(hosts.node(1, 2).members()).contains(MOVED);
-        assertThat(dialed()).startsWith(MOVED.addresses().getFirst());
+        assertThat(dialed()).startsWith(MOVED.addresses().get(0));
     }
 
     @Test
@@ -82,8 +82,8 @@ class AddressesTest {
         hosts.pause();
 
         assertThat(hosts.node(1, 1).members()).contains(Hosts.member(3));
-        assertThat(dialed()).containsExactly(Hosts.member(3).addresses().getFirst(),
-                MOVED.addresses().getFirst());
+        assertThat(dialed()).containsExactly(Hosts.member(3).addresses().get(0),
+                MOVED.addresses().get(0));
     }
 
     @Test
@@ -141,7 +141,7 @@ class AddressesTest {
         hosts.cluster.hub.cut(1, 3);
         hosts.pause();
 
-        assertThat(dialed()).contains(MOVED_AGAIN.addresses().getFirst());
+        assertThat(dialed()).contains(MOVED_AGAIN.addresses().get(0));
     }
 
     private static GroupConfig config(long group, Member third) {

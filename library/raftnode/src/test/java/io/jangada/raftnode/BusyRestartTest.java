@@ -36,7 +36,8 @@ class BusyRestartTest {
 
             FutureTask<RaftNode<Integer>> restart = new FutureTask<>(
                     () -> host.start(CONFIG, next));
-            Thread starter = Thread.ofPlatform().start(restart);
+            Thread starter = new Thread(restart);
+            starter.start();
             while (starter.isAlive() && starter.getState() != Thread.State.TIMED_WAITING) {
                 Thread.onSpinWait();
             }

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -35,7 +36,7 @@ class CallOnceTest {
         for (Member member : members) {
             journals.add(new Journal());
             nodes.add(cluster.running(member.id()).host().start(config,
-                    SessionStateMachineTest.machine(journals.getLast(),
+                    SessionStateMachineTest.machine(lastOf(journals),
                             new SessionLimits(1, 1 << 20, Duration.ofHours(1)))));
         }
         cluster.await(() -> node(1).status().leader() != 0, "a leader");

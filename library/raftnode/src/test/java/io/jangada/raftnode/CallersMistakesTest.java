@@ -173,7 +173,7 @@ class CallersMistakesTest {
 
     @Test
     void hostThatDoesNotListenRefusesAGroupWithPeers() throws Exception {
-        List<Member> two = List.of(ALONE.getFirst(), Member.of(2, "127.0.0.1:1"));
+        List<Member> two = List.of(ALONE.get(0), Member.of(2, "127.0.0.1:1"));
         GroupConfig group = GroupConfig.builder(1, GroupStart.NEW, two).build();
 
         assertThatIllegalArgumentException().isThrownBy(() -> host.start(group, new Journal()))
@@ -272,7 +272,7 @@ class CallersMistakesTest {
 
     @Test
     void aMemberIsListedOnce() {
-        List<Member> twice = List.of(ALONE.getFirst(), Member.of(1, "127.0.0.1:1"));
+        List<Member> twice = List.of(ALONE.get(0), Member.of(1, "127.0.0.1:1"));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GroupConfig.builder(1, GroupStart.NEW, twice).build())

@@ -208,7 +208,7 @@ class DeclareNewTest {
         start(ALL, 2, 3);
 
         hosts.cluster.peers(1).losesNote = note -> false;
-        hosts.host(1).network().sendNote(2, delayed.getFirst());
+        hosts.host(1).network().sendNote(2, delayed.get(0));
 
         assertStillWaits();
     }

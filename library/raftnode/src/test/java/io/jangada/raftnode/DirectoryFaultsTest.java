@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -129,7 +130,7 @@ class DirectoryFaultsTest {
             peer.save();
             group.peers.forEach(Peer::stop);
             MemoryDisk before = peer.memory().copy();
-            Path manifest = Path.of(peer.saves().getFirst() + ".manifest");
+            Path manifest = Path.of(peer.saves().get(0) + ".manifest");
             peer.memory().vanish(manifest);
             peer.restart();
             peer.restart();
@@ -177,7 +178,7 @@ class DirectoryFaultsTest {
             }
             group.write("c");
             group.assertAllHave("a", "b", "c");
-            assertThat(group.peers.getLast().node().details().problems()).isEmpty();
+            assertThat(lastOf(group.peers).node().details().problems()).isEmpty();
         }
     }
 
@@ -251,7 +252,7 @@ class DirectoryFaultsTest {
             group.pass(1);
             assertThat(only.node().details().problems()).isEmpty();
 
-            Files.delete(Path.of(only.saves().getFirst() + ".manifest"));
+            Files.delete(Path.of(only.saves().get(0) + ".manifest"));
             group.pass(11);
             assertThat(only.problems(GroupProblem.SAVE_FAILED)).contains(
                     "the saved state is missing the file",
@@ -290,7 +291,7 @@ class DirectoryFaultsTest {
     }
 
     private static void damage(Peer peer) throws IOException {
-        peer.memory().flipBit(peer.saves().getFirst().resolve("state").resolve(LineFile.NAME), 0,
+        peer.memory().flipBit(peer.saves().get(0).resolve("state").resolve(LineFile.NAME), 0,
                 0);
     }
 }

@@ -52,7 +52,7 @@ class DirectorySpaceTest {
                 group.assertAllHave("a");
             }
 
-            assertLinked(target.saves().getFirst().resolve("state"));
+            assertLinked(target.saves().get(0).resolve("state"));
             target.state.beforeLoad = directory -> {
                 Files.writeString(directory.resolve("b"), "changed");
                 assertThat(directory.resolve("m")).hasContent("once");
@@ -83,7 +83,7 @@ class DirectorySpaceTest {
             group.write("a");
             only.save();
             Files.writeString(growing, " and more", StandardOpenOption.APPEND);
-            Path save = only.saves().getFirst().resolve("state");
+            Path save = only.saves().get(0).resolve("state");
             List<String> linked = new ArrayList<>();
             only.state.beforeLoad = directory -> {
                 for (String name : only.disk.list(directory)) {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -124,7 +125,7 @@ class FileSnapshotsTest {
             }
         });
         sendOnePart(group);
-        group.leader.disk.flipBit(made.getFirst().resolve("bulk"), BULK_BYTES - 1, 0);
+        group.leader.disk.flipBit(made.get(0).resolve("bulk"), BULK_BYTES - 1, 0);
         group.leader.disk.delete(DiskJournal.DIRECTORY.resolve("bulk")); // Its next flush is intact.
 
         group.catchUp();
@@ -260,7 +261,7 @@ class FileSnapshotsTest {
                             .toList();
                     assertThat(own.stream().map(SnapshotProgress::doneBytes).distinct().toList())
                             .isSorted().hasSizeGreaterThan(4);
-                    assertThat(own.getLast().totalBytes().orElseThrow()).isBetween(BULK_BYTES,
+                    assertThat(lastOf(own).totalBytes().orElseThrow()).isBetween(BULK_BYTES,
                             BULK_BYTES + REST_BYTES_MAX);
                     assertThat(own).allMatch(one -> one.peer() == peer && one.index() == index);
                 });

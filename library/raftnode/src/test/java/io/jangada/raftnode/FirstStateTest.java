@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,8 +44,8 @@ class FirstStateTest {
     @Test
     void staleFounderIsReportedUntilTheAdviceHasReplacedItsData() throws IOException {
         try (var group = found("a", "a", "stale")) {
-            Peer right = group.peers.getFirst();
-            Peer stale = group.peers.getLast();
+            Peer right = group.peers.get(0);
+            Peer stale = lastOf(group.peers);
             group.leaveBehind("b");
             group.hub.heal();
             group.pass(5);

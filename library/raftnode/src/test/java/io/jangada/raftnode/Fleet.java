@@ -80,7 +80,7 @@ final class Fleet {
 
     /** The leader, as the group's first member knows it. */
     long leader(long group) {
-        return node(members(group).getFirst(), group).status().leader();
+        return node(members(group).get(0), group).status().leader();
     }
 
     List<Integer> leaderCounts() {

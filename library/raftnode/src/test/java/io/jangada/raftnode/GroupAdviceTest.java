@@ -94,7 +94,7 @@ class GroupAdviceTest {
         hosts.write(2, 1, "one");
         hosts.pause();
         hosts.stop(1, 1);
-        hosts.start(1, Hosts.options(hosts.host(1).groups().getFirst().config()
+        hosts.start(1, Hosts.options(hosts.host(1).groups().get(0).config()
                 .skippedEntries(Set.of(hosts.node(2, 1).status().last()))));
         assertThat(awaitFailure()).contains("discard the group on that member", JOIN_EMPTY);
 

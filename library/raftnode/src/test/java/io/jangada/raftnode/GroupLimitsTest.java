@@ -101,7 +101,7 @@ class GroupLimitsTest {
         cluster.write(leader, "x");
         cluster.stalls.forcesTake(follower, Duration.ZERO);
         cluster.await(() -> cluster.journal(follower).lines().size() == 1, "it goes on");
-        assertThat(during.getFirst().join().openAppendCount()).isBetween(GroupLog.OPEN_MAX,
+        assertThat(during.get(0).join().openAppendCount()).isBetween(GroupLog.OPEN_MAX,
                 GroupLog.OPEN_MAX + 10);
     }
 

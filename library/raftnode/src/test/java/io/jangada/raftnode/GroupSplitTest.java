@@ -143,7 +143,7 @@ class GroupSplitTest {
         assertThat(hosts.host(1).create(alone, 0, half())).isTrue();
 
         hosts.crash(1);
-        assertThat(hosts.open(1).groups().getFirst().members()).isEqualTo(alone.members());
+        assertThat(hosts.open(1).groups().get(0).members()).isEqualTo(alone.members());
         hosts.startStored(1);
         hosts.awaitLines(1, 2, "half");
     }

@@ -61,7 +61,7 @@ class InspectionTest {
             assertThat(ready.entries()).isEqualTo(entry);
             assertThat(ready.messages()).containsExactly(MessageType.APP, MessageType.APP);
         }).anySatisfy(ready -> assertThat(ready.committed()).isEqualTo(entry));
-        assertThat(inside.readyc().count()).isGreaterThan(inside.readys().getFirst().number());
+        assertThat(inside.readyc().count()).isGreaterThan(inside.readys().get(0).number());
     }
 
     @Test

@@ -101,7 +101,7 @@ final class InterruptingCodeTest {
         start(1);
         start(2);
         run(Duration.ofSeconds(5));
-        RaftNode<Integer> node = nodes.getFirst();
+        RaftNode<Integer> node = nodes.get(0);
         nodes.forEach(
                 one -> one.addObserver(interrupting(RaftObserver.class, new RaftObserver() {})));
         for (int i = 0; i < 12; i++) {
@@ -117,7 +117,7 @@ final class InterruptingCodeTest {
         chain(node.whenAllKnow(1));
         chain(node.export(Path.of("/member/export")));
         chain(node.transferLeadership(2));
-        chain(hosts.getFirst().ask(2, Bytes.EMPTY, PATIENCE));
+        chain(hosts.get(0).ask(2, Bytes.EMPTY, PATIENCE));
         chain(node.membership().addLearner(new Member(4, List.of())));
         chain(node.changeMembership(new ConfChange.V1(0,
                 new ConfChangeSingle(ConfChangeType.REMOVE_NODE, 4), Bytes.EMPTY)));

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.Network;
@@ -118,7 +119,7 @@ class IntroductionsTest {
     }
 
     private Report lastReport() {
-        return ((Introduction) listener.messages.getLast()).report();
+        return ((Introduction) lastOf(listener.messages)).report();
     }
 
     /**
@@ -331,7 +332,7 @@ class IntroductionsTest {
     }
 
     private static Run known(Listener peer) {
-        return ((Introduction) peer.messages.getLast()).report().known();
+        return ((Introduction) lastOf(peer.messages)).report().known();
     }
 
     @Tag("slow")

@@ -51,7 +51,7 @@ class JoinWithoutPeersTest {
         hosts.start(4, config(1, JOIN, 4));
         hosts.crash(4);
 
-        HostedGroup listed = hosts.open(4).groups().getFirst();
+        HostedGroup listed = hosts.open(4).groups().get(0);
         hosts.startStored(4);
 
         assertThat(listed.group()).isEqualTo(1);

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.StorageAppend;
@@ -40,7 +41,7 @@ final class LaggingGroupsTest {
     @Test
     void aBusyApplyLoopGetsNoMoreEntriesThanItsLimit() throws IOException {
         Cluster cluster = start(1);
-        FairScheduler.Flow other = SharedLimits.scheduler(led.getFirst().node().running())
+        FairScheduler.Flow other = SharedLimits.scheduler(led.get(0).node().running())
                 .newFlow();
         other.addApplying(FairScheduler.APPLYING_BYTES_MAX);
 
@@ -59,7 +60,7 @@ final class LaggingGroupsTest {
     @Test
     void entriesCountUntilTheyAreAppliedOrTheirGroupFails() throws IOException {
         Cluster cluster = start(1);
-        FairScheduler.Flow other = SharedLimits.scheduler(led.getFirst().node().running())
+        FairScheduler.Flow other = SharedLimits.scheduler(led.get(0).node().running())
                 .newFlow();
         other.addApplying(FairScheduler.APPLYING_BYTES_MAX - 1);
         List<Boolean> hadRoom = new ArrayList<>();
@@ -72,7 +73,7 @@ final class LaggingGroupsTest {
 
         assertThat(hadRoom).containsExactly(false);
         assertThat(led.get(1).node().status().stopped()).isTrue();
-        assertThat(led.getLast().journal().lines()).hasSize(1);
+        assertThat(lastOf(led).journal().lines()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -84,7 +85,7 @@ final class LaggingGroupsTest {
             led.add(cluster.startGroup(host, group, GroupStart.NEW,
                     isPersistent ? new Journal().keepState() : new Journal()));
         }
-        SnapshotSlots slots = SharedLimits.snapshotSlots(led.getFirst().node().running());
+        SnapshotSlots slots = SharedLimits.snapshotSlots(led.get(0).node().running());
         LongStream.rangeClosed(101, 104).forEach(other -> slots.take(other, () -> {}));
         for (int i = 0; i < 5; i++) {
             led.forEach(one -> cluster.result(one.node().propose(Journal.line("line"))));
@@ -133,7 +134,7 @@ final class LaggingGroupsTest {
     @Test
     void aHostWhoseDiskIsFarBehindTakesNoEntriesForAnyGroup() throws IOException {
         Cluster cluster = start(3);
-        cluster.succeed(led.getFirst().node().propose(Journal.line(LARGE)));
+        cluster.succeed(led.get(0).node().propose(Journal.line(LARGE)));
         cluster.loops.runFor(Duration.ofSeconds(1));
         RaftNode<Integer> follower = cluster.node(2);
         WalWriter writer = follower.running().host().writer();

@@ -68,7 +68,7 @@ class LastCopyTest {
         assertThatThrownBy(() -> hosts.host(1).create(config(1, NEW, 1), 1))
                 .hasMessageContaining("may be the last copy");
         hosts.start(1, isAsListed
-                ? Hosts.options(hosts.host(1).groups().getFirst().config())
+                ? Hosts.options(hosts.host(1).groups().get(0).config())
                 : config(1, NEW, 1, 2, 3));
         hosts.pause();
 

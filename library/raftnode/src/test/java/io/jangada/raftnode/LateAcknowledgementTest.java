@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.Network;
@@ -112,7 +113,7 @@ class LateAcknowledgementTest {
             WalRecovery found = Wal.open(disk, Path.of("/member/wal"),
                     new WalConfig(1 << 16, 1 << 14, 1 << 15), new WalIdentity(7, 1));
             found.wal().close();
-            return found.group(GROUP).orElseThrow().entries().getLast();
+            return lastOf(found.group(GROUP).orElseThrow().entries());
         } catch (IOException unreadable) {
             throw new AssertionError(unreadable);
         }

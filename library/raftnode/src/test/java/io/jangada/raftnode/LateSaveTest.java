@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -58,7 +59,7 @@ class LateSaveTest {
             only.delay = Duration.ofSeconds(1);
             var saved = only.node().takeSnapshot();
             group.await(() -> !directories.isEmpty());
-            Files.writeString(Files.createDirectories(directories.getFirst()).resolve("late"),
+            Files.writeString(Files.createDirectories(directories.get(0)).resolve("late"),
                     "lines");
             group.pass(60);
 
@@ -81,7 +82,7 @@ class LateSaveTest {
             Peer lagging = group.leaveBehind("a");
             Peer leader = group.leader();
             group.write("b");
-            Path late = Files.writeString(leader.saves().getFirst().resolve("state/late"), "rest");
+            Path late = Files.writeString(leader.saves().get(0).resolve("state/late"), "rest");
             group.hub.heal();
             group.pass(11);
 
@@ -114,7 +115,7 @@ class LateSaveTest {
             var saved = only.node().takeSnapshot();
             group.await(() -> !directories.isEmpty());
             group.write("b");
-            Files.writeString(directories.getFirst().resolve("late"), "rest");
+            Files.writeString(directories.get(0).resolve("late"), "rest");
             writing.complete(null);
             group.result(saved);
 
@@ -135,14 +136,14 @@ class LateSaveTest {
             only.state.saved = writing;
             only.state.afterSave = directory -> {
                 links.add(Files.writeString(directory.resolve("data"), "1"));
-                links.add(Files.createLink(home.resolve("live"), links.getFirst()));
+                links.add(Files.createLink(home.resolve("live"), links.get(0)));
             };
             only.delay = Duration.ofSeconds(1);
             var saved = only.node().takeSnapshot();
             group.await(() -> !links.isEmpty());
-            Files.delete(links.getLast());
-            Files.delete(links.getFirst());
-            Files.writeString(links.getFirst(), "converted");
+            Files.delete(lastOf(links));
+            Files.delete(links.get(0));
+            Files.writeString(links.get(0), "converted");
             writing.complete(null);
             group.result(saved);
 
@@ -163,7 +164,7 @@ class LateSaveTest {
                 directories.add(directory);
             };
             only.save();
-            Files.writeString(Files.createDirectories(directories.getFirst()).resolve("late"),
+            Files.writeString(Files.createDirectories(directories.get(0)).resolve("late"),
                     "rest");
             group.write("a");
 
@@ -216,7 +217,7 @@ class LateSaveTest {
             writing.complete("");
             group.result(saved);
 
-            assertThat(only.saves().getFirst().resolve("state")).isEmptyDirectory();
+            assertThat(only.saves().get(0).resolve("state")).isEmptyDirectory();
         }
     }
 
@@ -229,7 +230,7 @@ class LateSaveTest {
             group.write("a");
             only.save();
             group.write("b");
-            Files.writeString(only.saves().getFirst().resolve("state/zip"), "head and rest");
+            Files.writeString(only.saves().get(0).resolve("state/zip"), "head and rest");
 
             assertThatThrownBy(only::restart).hasMessageContaining("zip was written after");
             assertThat(only.state.lines()).containsExactly("a", "b");

@@ -132,7 +132,7 @@ class LeaderBalanceTest {
             return ids.stream().limit(3).sorted().toList();
         }).balancing().start();
         fleet.membersByGroup.forEach(
-                (group, members) -> fleet.priorities(group, Map.of(members.getFirst(), 1)));
+                (group, members) -> fleet.priorities(group, Map.of(members.get(0), 1)));
         fleet.run(5);
 
         fleet.membersByGroup.forEach((group, members) -> members.forEach(id -> {

@@ -199,7 +199,7 @@ class LeaderLossTest {
                 .isInstanceOf(TransferResult.Transferred.class);
         cluster.loops.runFor(TICK.multipliedBy(3));
 
-        assertThat(cluster.node(leader).running().gate().receive(late.getFirst())).isTrue();
+        assertThat(cluster.node(leader).running().gate().receive(late.get(0))).isTrue();
 
         assertThat(cluster.result(delayed)).isInstanceOf(ProposalResult.Applied.class);
     }

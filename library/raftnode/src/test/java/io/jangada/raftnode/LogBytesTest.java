@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.storage.LogMemory;
@@ -134,7 +135,7 @@ final class LogBytesTest {
             cluster.write(1, LARGE);
         }
 
-        long lastGap = taken.getLast().index() - taken.get(taken.size() - 2).index();
+        long lastGap = lastOf(taken).index() - taken.get(taken.size() - 2).index();
         assertThat(lastGap * LARGE.length() > LOG_BYTES_MAX / 2).as("%s", taken).isEqualTo(grows);
     }
 

@@ -141,12 +141,12 @@ class LogSpaceTest {
         begin(DamagedLog.REJOIN, 1);
         hosts.stop(1, ODD);
         long offset = offsetOf("o");
-        hosts.cluster.disk(1).flipBit(segments().getFirst(), offset, 0);
+        hosts.cluster.disk(1).flipBit(segments().get(0), offset, 0);
 
         assertThat(peakBytesUnderLoad()).isGreaterThan(bound(2));
         assertThatThrownBy(() -> hosts.start(1, config(ODD, 1))).hasMessageContaining("is corrupt");
 
-        hosts.cluster.disk(1).flipBit(segments().getFirst(), offset, 0);
+        hosts.cluster.disk(1).flipBit(segments().get(0), offset, 0);
         hosts.start(1, config(ODD, 1));
         hosts.awaitLines(1, ODD, LINE, LINE);
     }
@@ -220,12 +220,12 @@ class LogSpaceTest {
     }
 
     private void breakSectorWith(String letter) throws IOException {
-        hosts.cluster.disk(1).breakSector(segments().getFirst(), offsetOf(letter));
+        hosts.cluster.disk(1).breakSector(segments().get(0), offsetOf(letter));
     }
 
     /** The middle of the first command that consists of {@code letter}. */
     private long offsetOf(String letter) throws IOException {
-        return content(segments().getFirst()).indexOf(letter.repeat(2_000)) + 1_000L;
+        return content(segments().get(0)).indexOf(letter.repeat(2_000)) + 1_000L;
     }
 
     private String content(Path path) throws IOException {

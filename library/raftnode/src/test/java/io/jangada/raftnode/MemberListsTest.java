@@ -72,7 +72,7 @@ class MemberListsTest {
         hosts.pause();
 
         assertThat(hosts.node(candidate, 2).status().last().index()).isOne();
-        assertThat(hosts.node(2, 2).details().problems().getFirst().explanation())
+        assertThat(hosts.node(2, 2).details().problems().get(0).explanation())
                 .contains("[1, 2, 3]", "[1, 2, 4]", "generation argument 1");
 
         hosts.destroy(2, 1, 2);
@@ -156,7 +156,7 @@ class MemberListsTest {
         hosts.pause();
         hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, peer, 6)); // With 5, no majority of its list answers.
         hosts.pause();
-        assertThat(hosts.node(1, 2).details().problems().getFirst().explanation())
+        assertThat(hosts.node(1, 2).details().problems().get(0).explanation())
                 .contains("[1, 2, 3]", "[1, " + peer + ", 6]", "GroupStart.JOIN");
 
         hosts.destroy(2, 1);

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -119,14 +120,14 @@ final class Program {
     /** The explanation of the member's only problem, which must be of this kind. */
     String problem(long id, String kind) {
         assertThat(node(id).details().problems()).map(GroupProblem::kind).containsExactly(kind);
-        return node(id).details().problems().getFirst().explanation();
+        return node(id).details().problems().get(0).explanation();
     }
 
     private record Lines(List<String> lines) implements MemoryState<Integer> {
         @Override
         public Integer apply(Bytes command) {
             lines.add(command.toUtf8());
-            if (lines.getLast().equals("fail")) {
+            if (lastOf(lines).equals("fail")) {
                 throw new IllegalStateException("as asked");
             }
             return lines.size();

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -97,9 +98,9 @@ class QuestionsTest {
 
         CompletableFuture<AskResult> asked = ask();
         assertThat(cluster.loops.runUntil(() -> replies.size() == 2, PATIENCE)).isTrue();
-        replies.getFirst().accept(Bytes.utf8("to the first"));
+        replies.get(0).accept(Bytes.utf8("to the first"));
         cluster.loops.runFor(PATIENCE.dividedBy(4));
-        replies.getLast().accept(Bytes.utf8("to the second"));
+        lastOf(replies).accept(Bytes.utf8("to the second"));
         assertThat(cluster.loops.runUntil(asked::isDone, PATIENCE)).isTrue();
         assertThat(asked.join()).isEqualTo(new AskResult.Answered(Bytes.utf8("to the second")));
     }

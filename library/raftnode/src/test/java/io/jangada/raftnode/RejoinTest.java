@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -578,15 +579,15 @@ class RejoinTest {
         nodes.forEach(node -> cluster.result(node.stop()));
         startOn(cluster, 3, new MemoryDisk());
         List<RaftNode<Integer>> wiped = startMany(cluster, 3);
-        cluster.await(() -> wiped.getFirst().running().recovery().votingRight().votes(),
+        cluster.await(() -> wiped.get(0).running().recovery().votingRight().votes(),
                 "the first groups recover");
-        assertThat(wiped.getLast().status().votes()).isFalse();
+        assertThat(lastOf(wiped).status().votes()).isFalse();
         cluster.crash(3);
         wiped.forEach(node -> cluster.result(node.stop()));
 
         cluster.start(3, GroupStart.NEW);
         List<RaftNode<Integer>> again = startMany(cluster, 3);
-        cluster.await(() -> again.getLast().status().confState().learners().contains(3L),
+        cluster.await(() -> lastOf(again).status().confState().learners().contains(3L),
                 "the last group has not forgotten its loss");
         awaitAll(cluster, again,
                 status -> status.votes() && status.confState().voters().contains(3L));
@@ -906,7 +907,7 @@ class RejoinTest {
             List<String> segments = disk.list(log).stream().filter(name -> name.endsWith(".wal"))
                     .toList();
             assertThat(segments).hasSizeGreaterThan(1);
-            disk.delete(log.resolve(segments.getLast()));
+            disk.delete(log.resolve(lastOf(segments)));
         });
     }
 

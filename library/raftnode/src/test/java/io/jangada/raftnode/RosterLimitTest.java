@@ -32,7 +32,7 @@ class RosterLimitTest {
         Roster longest = startGroup(host, 1, ROSTER_BYTES_MAX);
         loops.runFor(Duration.ofSeconds(3));
 
-        NetworkListener asked = listeners.getFirst();
+        NetworkListener asked = listeners.get(0);
 
         assertThat(asked.roster(1).flatMap(Roster::decode)).contains(longest);
         startGroup(host, 2, ROSTER_BYTES_MAX + 1);

@@ -81,18 +81,18 @@ class SessionClockTest {
 
         assertThat(result(Session.open(nodes.get(1)))).isInstanceOf(SessionOpening.Opened.class);
         try (LogLines log = new LogLines()) {
-            assertThat(result(Session.open(nodes.getFirst()))).isInstanceOfSatisfying(
+            assertThat(result(Session.open(nodes.get(0)))).isInstanceOfSatisfying(
                     SessionOpening.Refused.class, refused -> assertThat(refused.reason())
                             .isEqualTo(DropReason.CLOCK_AHEAD));
-            result(Session.open(nodes.getFirst()));
+            result(Session.open(nodes.get(0)));
             assertThat(log.beginningWith("this member's clock is ahead")).singleElement()
                     .asString().endsWith("group=1 member=1");
         }
-        assertThat(result(nodes.getFirst().propose(SessionStateMachine.plain(Bytes.utf8("a")))))
+        assertThat(result(nodes.get(0).propose(SessionStateMachine.plain(Bytes.utf8("a")))))
                 .isInstanceOf(ProposalResult.Applied.class);
 
         wrong.ahead = Duration.ZERO;
-        assertThat(result(Session.open(nodes.getFirst())))
+        assertThat(result(Session.open(nodes.get(0))))
                 .isInstanceOf(SessionOpening.Opened.class);
     }
 }

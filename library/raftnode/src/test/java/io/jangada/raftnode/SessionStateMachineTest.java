@@ -47,7 +47,7 @@ class SessionStateMachineTest {
     }
 
     private SessionAnswer<Integer> apply(Bytes command) {
-        return machine.apply(List.of(new Command(new EntryId(1, ++index), command))).getFirst();
+        return machine.apply(List.of(new Command(new EntryId(1, ++index), command))).get(0);
     }
 
     private long open(long millis) {

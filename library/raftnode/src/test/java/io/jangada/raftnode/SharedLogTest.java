@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -72,7 +73,7 @@ final class SharedLogTest {
         }
         cluster.await(() -> seldom.stream().allMatch(node -> node.status().leader() != 0),
                 "the quiet group has a leader");
-        cluster.succeed(seldom.getFirst().propose(Journal.line("seldom")));
+        cluster.succeed(seldom.get(0).propose(Journal.line("seldom")));
         long follower = cluster.awaitLeader() % 3 + 1;
         cluster.stop(follower);
         cluster.start(follower, GroupStart.NEW);
@@ -129,7 +130,7 @@ final class SharedLogTest {
         List<RaftNode<Integer>> seldom = new ArrayList<>();
         for (long group = 2; group <= 30; group++) {
             seldom.add(cluster.startGroup(1, group, GroupStart.NEW).node());
-            cluster.succeed(seldom.getLast().propose(Journal.line("seldom")));
+            cluster.succeed(lastOf(seldom).propose(Journal.line("seldom")));
         }
 
         for (int i = 0; i < 400; i++) {

@@ -52,7 +52,7 @@ class SharedStartTest {
                 () -> nodes.stream()
                         .allMatch(node -> node.status().votes() && node.status().leader() != 0),
                 "three voters");
-        assertThat(cluster.result(nodes.getFirst().propose(Journal.line("a"))))
+        assertThat(cluster.result(nodes.get(0).propose(Journal.line("a"))))
                 .isInstanceOf(ProposalResult.Applied.class);
     }
 

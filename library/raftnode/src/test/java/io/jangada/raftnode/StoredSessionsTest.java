@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -103,7 +104,7 @@ class StoredSessionsTest {
         machine.apply(List.of(call(101, 1, "a")));
         machine.apply(List.of(call(102, 2, "b")));
 
-        assertThat(changed.getLast()).isEqualTo(4);
+        assertThat(lastOf(changed)).isEqualTo(4);
     }
 
     @Test

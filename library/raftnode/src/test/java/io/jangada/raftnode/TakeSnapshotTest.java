@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,7 +45,7 @@ class TakeSnapshotTest {
 
         AppliedState first = cluster.result(node.takeSnapshot());
 
-        assertThat(cluster.result(later.getFirst()).index()).isEqualTo(first.index() + 1);
+        assertThat(cluster.result(later.get(0)).index()).isEqualTo(first.index() + 1);
     }
 
     @Test
@@ -59,8 +60,8 @@ class TakeSnapshotTest {
 
         assertThat(seen).extracting(SnapshotProgress::step).containsExactly(Step.WAITING,
                 Step.WRITING);
-        assertThat(seen.getLast().doneBytes()).isEqualTo(7);
-        assertThat(seen.getLast().totalBytes()).isEmpty();
+        assertThat(lastOf(seen).doneBytes()).isEqualTo(7);
+        assertThat(lastOf(seen).totalBytes()).isEmpty();
         assertThat(node.snapshotProgress()).isEmpty();
     }
 

@@ -81,7 +81,7 @@ class TraceTest {
         List<TraceStep> steps = cluster.node(follower).traceEntry(index, since);
         assertThat(kinds(steps)).startsWith(Kind.FORWARDED).contains(Kind.APPENDED, Kind.FORCED,
                 Kind.COMMITTED, Kind.APPLIED).doesNotContain(Kind.SENT, Kind.ACKNOWLEDGED);
-        assertThat(steps.getFirst().member()).isEqualTo(leader);
+        assertThat(steps.get(0).member()).isEqualTo(leader);
     }
 
     @Test
@@ -101,7 +101,7 @@ class TraceTest {
                 .result(cluster.node(follower).readIndex());
         List<TraceStep> steps = cluster.node(follower).traceRead(read.index(), since);
         assertThat(kinds(steps)).containsExactly(Kind.READ_ASKED, Kind.READ_INDEX_KNOWN);
-        assertThat(kinds(cluster.node(leader).traceReadOf(follower, steps.getFirst().at(), since)))
+        assertThat(kinds(cluster.node(leader).traceReadOf(follower, steps.get(0).at(), since)))
                 .startsWith(Kind.READ_TAKEN, Kind.READ_CONFIRMED);
     }
 

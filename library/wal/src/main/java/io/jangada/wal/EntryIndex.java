@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.model.EntryId;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ final class EntryIndex {
 
     /** The last index. There must be an entry. */
     long last() {
-        return runs.getLast().last();
+        return lastOf(runs).last();
     }
 
     boolean has(long index) {
@@ -44,15 +46,15 @@ final class EntryIndex {
         } else if (id.index() <= last()) {
             cutAfter(id.index() - 1);
         }
-        if (isEmpty() || !runs.getLast().takes(id.term(), segment)) {
+        if (isEmpty() || !lastOf(runs).takes(id.term(), segment)) {
             runs.add(new EntryRun(segment, id));
         }
-        runs.getLast().add(count, offset, recordBytes);
+        lastOf(runs).add(count, offset, recordBytes);
     }
 
     private void cutAfter(long index) {
         runs.subList(position(index) + 1, runs.size()).clear();
-        runs.getLast().cutAfter(index);
+        lastOf(runs).cutAfter(index);
     }
 
     /** Removes the entries up to {@code index}, which is at least the first one. */

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
@@ -178,7 +180,7 @@ final class LogContent {
         List<Segment> unneeded = new ArrayList<>();
         while (!closed.isEmpty() && !isNeeded(closed.getFirst())) {
             unneeded.add(closed.removeFirst().segment());
-            closedBytes -= unneeded.getLast().header().fileBytes();
+            closedBytes -= lastOf(unneeded).header().fileBytes();
         }
         return unneeded;
     }

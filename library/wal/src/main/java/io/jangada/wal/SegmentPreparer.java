@@ -1,6 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import static io.jangada.raft.internal.Arithmetic.clamp;
+import static io.jangada.wal.internal.Futures.failureOf;
+import static io.jangada.wal.internal.Futures.hasSucceeded;
+
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.DiskFullException;
@@ -16,7 +20,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +102,7 @@ final class SegmentPreparer {
         removed = begin(() -> {
             if (before.isCompletedExceptionally()) {
                 // A later segment must not be deleted before an earlier one.
-                throw new IOException(before.exceptionNow());
+                throw new IOException(failureOf(before));
             }
             unneeded.add(segment);
             removeUnneeded(keeps);
@@ -148,7 +151,7 @@ final class SegmentPreparer {
             throw new IOException(
                     "cannot delete an old log segment; check the disk and the permissions of the"
                             + " WAL directory",
-                    removed.exceptionNow());
+                    failureOf(removed));
         }
     }
 
@@ -172,11 +175,11 @@ final class SegmentPreparer {
 
     /** Begins to fill the file up to {@code end}, unless its last task still runs or has failed. */
     private void maybeFillTo(long end) {
-        if (prepared != null && prepared.state() == Future.State.SUCCESS) {
-            BlankFile file = prepared.resultNow();
+        if (prepared != null && hasSucceeded(prepared)) {
+            BlankFile file = prepared.join();
             long dueBytes = end - file.filledBytes();
             if (dueBytes > 0) {
-                int stepBytes = Math.clamp(dueBytes, STEP_BYTES, STEP_BYTES_MAX);
+                int stepBytes = clamp(dueBytes, STEP_BYTES, STEP_BYTES_MAX);
                 prepared = begin(() -> fillTo(file, end, stepBytes));
             }
         }
@@ -230,8 +233,7 @@ final class SegmentPreparer {
     }
 
     private boolean hasLackedRoom() {
-        return prepared != null && prepared.isCompletedExceptionally()
-                && prepared.exceptionNow() instanceof DiskFullException;
+        return prepared != null && failureOf(prepared) instanceof DiskFullException;
     }
 
     private void awaitWork() {

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +37,7 @@ record SegmentRange(long first, long last) {
         if (found.isEmpty()) {
             return said.isEmpty() ? said : new SegmentRange(said.last, said.last);
         }
-        return new SegmentRange(found.getFirst(), Math.max(said.last, found.getLast()));
+        return new SegmentRange(found.get(0), Math.max(said.last, lastOf(found)));
     }
 
     /** The range that {@code names} store. */

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import static io.jangada.raft.internal.Sequences.backwards;
+
 import io.jangada.raft.model.EntryId;
 import java.util.HexFormat;
 import java.util.List;
@@ -49,7 +51,7 @@ final class SnapshotNames {
 
     /** The complete snapshots of {@code group}, by falling term and index. */
     List<String> newestFirst(long group) {
-        return all(group).reversed().stream().filter(SnapshotNames::isSnapshot).toList();
+        return backwards(all(group)).stream().filter(SnapshotNames::isSnapshot).toList();
     }
 
     /** All files of {@code group}, also temporary and damaged ones. */

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
@@ -69,7 +71,7 @@ public final class StoredGroup {
             } catch (IOException failed) {
                 // The log may have rewritten or dropped the entry meanwhile, and reused its file.
                 List<EntryRun.Part> now = parts(from, bytes);
-                if (!now.isEmpty() && now.getFirst().segment().equals(parts.getFirst().segment())) {
+                if (!now.isEmpty() && now.get(0).segment().equals(parts.get(0).segment())) {
                     throw failed;
                 }
                 parts = now;
@@ -158,7 +160,7 @@ public final class StoredGroup {
             return;
         }
         mark = next;
-        if (!supplied.isEmpty() && supplied.getLast().index() <= next.index()) {
+        if (!supplied.isEmpty() && lastOf(supplied).index() <= next.index()) {
             supplied = List.of();
         }
         if (entries.has(next.id())) {

@@ -143,7 +143,7 @@ class OldFormatTest {
         void run(MemoryDisk disk) throws IOException {
             try (Wal wal = open(disk).wal()) {
                 for (long term = 5; term <= 6; term++) {
-                    allowed = List.of(allowed.getFirst(), voted(13, term));
+                    allowed = List.of(allowed.get(0), voted(13, term));
                     wal.append(1, vote(term), List.of());
                     try {
                         wal.force();
@@ -273,7 +273,7 @@ class OldFormatTest {
         }
 
         assertThat(disk.exists(segment(3))).isFalse();
-        assertThat(WalFixture.read(disk).getFirst().hardState())
+        assertThat(WalFixture.read(disk).get(0).hardState())
                 .isEqualTo(new HardState(4, 1, 12));
     }
 

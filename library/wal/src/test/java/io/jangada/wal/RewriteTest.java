@@ -52,7 +52,7 @@ class RewriteTest {
     }
 
     private void assertWhole(MemoryDisk disk, String when) throws IOException {
-        assertThat(WalFixture.read(disk).getFirst()).as(when)
+        assertThat(WalFixture.read(disk).get(0)).as(when)
                 .isEqualTo(new WalRecovery.Group(QUIET, PROMISED, SnapshotMark.NONE, live));
     }
 

@@ -36,7 +36,7 @@ class StoredGroupTest {
     private void append(Wal wal, int group, List<Entry> entries) throws IOException {
         wal.append(group, HardState.EMPTY, entries);
         List<Entry> log = logs.get(group);
-        log.subList((int) entries.getFirst().index() - 1, log.size()).clear();
+        log.subList((int) entries.get(0).index() - 1, log.size()).clear();
         log.addAll(entries);
     }
 

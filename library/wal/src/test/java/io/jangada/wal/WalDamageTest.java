@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static io.jangada.wal.WalFixture.entries;
 import static io.jangada.wal.WalFixture.segment;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -171,10 +172,10 @@ class WalDamageTest {
             boolean closes) throws IOException {
         try {
             List<WalRecovery.Group> recovered = groups(damaged);
-            if (closes || !recovered.getFirst().equals(expected.getFirst())) {
-                assertThat(recovered.getFirst().lastIndex()).isEqualTo(closes ? 9 : 5);
+            if (closes || !recovered.get(0).equals(expected.get(0))) {
+                assertThat(recovered.get(0).lastIndex()).isEqualTo(closes ? 9 : 5);
             }
-            assertThat(recovered).last().isEqualTo(expected.getLast());
+            assertThat(recovered).last().isEqualTo(lastOf(expected));
             return false;
         } catch (WalException e) {
             return true;
@@ -231,7 +232,7 @@ class WalDamageTest {
 
         WalRecovery recovery = open(disk);
 
-        assertThat(recovery.groups().getFirst().lastIndex()).isEqualTo(2);
+        assertThat(recovery.groups().get(0).lastIndex()).isEqualTo(2);
         assertThat(recovery.cutBytes()).isPositive();
         disk.restart(Tear.LOSE_ALL);
         assertThat(open(disk).cutBytes()).isZero();

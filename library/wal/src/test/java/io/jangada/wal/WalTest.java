@@ -333,7 +333,7 @@ class WalTest {
             machine.restartProcess();
 
             WalRecovery seen = open(machine);
-            assertThat(seen.groups().getFirst().lastIndex()).isEqualTo(3);
+            assertThat(seen.groups().get(0).lastIndex()).isEqualTo(3);
             machine.restart(Tear.LOSE_ALL);
             assertThat(open(machine).groups()).as("fails %s", fails).isEqualTo(seen.groups());
         }
@@ -512,7 +512,7 @@ class WalTest {
         FileDisk real = new FileDisk();
         Path wals = directory.resolve("member").resolve("wal");
         try (Wal wal = Wal.open(real, wals, CONFIG, IDENTITY,
-                task -> Thread.ofVirtual().start(task)).wal()) {
+                task -> new Thread(task).start()).wal()) {
             for (long index = 1; index <= 40; index++) {
                 wal.append(1, new HardState(3, 2, index - 1), entries(3, index, index, 500));
                 wal.force();

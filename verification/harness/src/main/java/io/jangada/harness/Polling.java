@@ -29,7 +29,8 @@ public final class Polling {
                 throw new AssertionError("waited " + Duration.ofNanos(waitedNanos).toSeconds()
                         + " s for " + what.get());
             }
-            LockSupport.parkNanos(Math.clamp(waitedNanos / 10, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX));
+            LockSupport.parkNanos(
+                    Math.min(Math.max(PAUSE_NANOS_MIN, waitedNanos / 10), PAUSE_NANOS_MAX));
             waitedNanos = System.nanoTime() - beginNanos;
         }
     }

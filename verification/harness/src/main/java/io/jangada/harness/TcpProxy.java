@@ -45,11 +45,17 @@ public final class TcpProxy implements AutoCloseable {
     public TcpProxy(int port, int targetPort, Handler handler) throws IOException {
         server = new ServerSocket(port, BACKLOG, LOOPBACK);
         this.targetPort = targetPort;
-        Thread.ofPlatform().daemon().name("proxy-" + port()).start(() -> accept(handler));
+        startThread(() -> accept(handler));
     }
 
     public int port() {
         return server.getLocalPort();
+    }
+
+    private void startThread(Runnable task) {
+        Thread thread = new Thread(task, "proxy-" + port());
+        thread.setDaemon(true);
+        thread.start();
     }
 
     private void accept(Handler handler) {
@@ -57,7 +63,7 @@ public final class TcpProxy implements AutoCloseable {
             while (true) {
                 Connection connection = new Connection(server.accept());
                 connections.add(connection);
-                Thread.ofPlatform().daemon().start(() -> connection.serve(handler));
+                startThread(() -> connection.serve(handler));
             }
         } catch (IOException closed) {
             disconnect(); // A connection may have arrived while the proxy closed.
@@ -113,8 +119,7 @@ public final class TcpProxy implements AutoCloseable {
         public void forward(int pieceBytesMax, Filter requests, Filter responses)
                 throws IOException {
             target.connect(new InetSocketAddress(LOOPBACK, targetPort), CONNECT_MILLIS_MAX);
-            Thread.ofPlatform().daemon()
-                    .start(() -> copy(target, client, new byte[pieceBytesMax], responses));
+            startThread(() -> copy(target, client, new byte[pieceBytesMax], responses));
             copy(client, target, new byte[pieceBytesMax], requests);
         }
 

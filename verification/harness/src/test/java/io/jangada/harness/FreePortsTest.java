@@ -27,7 +27,7 @@ class FreePortsTest {
     @Test
     void skipsAPortOnWhichAServerListens() throws IOException {
         var ports = new FreePorts();
-        int next = ports.take(1).getFirst() + 1;
+        int next = ports.take(1).get(0) + 1;
 
         try (var server = new ServerSocket(next, 1, InetAddress.getLoopbackAddress())) {
             assertThat(ports.take(3)).doesNotContain(server.getLocalPort());

@@ -48,7 +48,7 @@ class TcpProxyTest {
 
     @Test
     void connectionClosesIfTheTargetDoesNotListen() throws IOException {
-        try (TcpProxy orphan = new TcpProxy(0, FreePorts.reserve(1).getFirst(),
+        try (TcpProxy orphan = new TcpProxy(0, FreePorts.reserve(1).get(0),
                 connection -> connection.forward(1, Filter.PASS, Filter.PASS));
                 Socket client = connect(orphan)) {
             assertThat(client.getInputStream().read()).isNegative();

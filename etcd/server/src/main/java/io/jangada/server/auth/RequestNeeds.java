@@ -66,7 +66,7 @@ final class RequestNeeds {
             case ProclaimRequest proclaim -> leads(proclaim.getLeader());
             case ResignRequest resign -> leads(resign.getLeader());
             case LeaderRequest leader -> keys(List.of(KvNeeds.allOf(prefix(leader.getName()))
-                    .getFirst()));
+                    .get(0)));
             default -> ROOT;
         };
     }
@@ -119,7 +119,7 @@ final class RequestNeeds {
      * entry with that key is applied. */
     private static Need turn(ByteString name, long lease) {
         ByteString prefix = prefix(name);
-        List<KeyAccess> all = new ArrayList<>(List.of(KvNeeds.allOf(prefix).getFirst()));
+        List<KeyAccess> all = new ArrayList<>(List.of(KvNeeds.allOf(prefix).get(0)));
         if (lease != 0) {
             all.add(KvNeeds.write(
                     prefix.concat(ByteString.copyFromUtf8(Long.toHexString(lease))),

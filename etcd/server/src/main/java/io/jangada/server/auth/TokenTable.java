@@ -1,6 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.auth;
 
+import static io.jangada.raft.internal.Sequences.addLast;
+import static io.jangada.raft.internal.Sequences.firstOf;
+
+import io.jangada.raft.internal.Sequences;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -8,8 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
@@ -27,7 +30,7 @@ final class TokenTable {
     private final long ttlNanos;
     private final LongSupplier clockNanos;
     /** Least recently used first. */
-    private final SequencedMap<String, Token> byDigest = new LinkedHashMap<>();
+    private final Map<String, Token> byDigest = new LinkedHashMap<>();
     private final Map<String, Owner> byUser = new HashMap<>();
     /** An owner leaves this set while its count changes. */
     private final NavigableSet<Owner> byCount = new TreeSet<>(
@@ -38,7 +41,7 @@ final class TokenTable {
     private static final class Owner {
         private final String user;
         /** Least recently used first. */
-        private final SequencedSet<Token> tokens = new LinkedHashSet<>();
+        private final Set<Token> tokens = new LinkedHashSet<>();
 
         Owner(String user) {
             this.user = user;
@@ -83,7 +86,7 @@ final class TokenTable {
         if (replaced != null) {
             remove(replaced);
         } else if (byDigest.size() == countMax) {
-            remove(byCount.last().tokens.getFirst());
+            remove(firstOf(byCount.last().tokens));
         }
         Owner owner = byUser.computeIfAbsent(user, Owner::new);
         byCount.remove(owner);
@@ -93,7 +96,7 @@ final class TokenTable {
 
     private void sweep(long nowNanos) {
         for (int i = 0; i < SWEEP_COUNT_MAX && !byDigest.isEmpty(); i++) {
-            Token oldest = byDigest.sequencedValues().getFirst();
+            Token oldest = firstOf(byDigest.values());
             if (!isExpired(oldest, nowNanos)) {
                 return;
             }
@@ -107,8 +110,8 @@ final class TokenTable {
 
     private void putLast(Token token, long nowNanos) {
         token.usedNanos = nowNanos;
-        byDigest.putLast(token.digest, token);
-        token.owner.tokens.addLast(token);
+        Sequences.putLast(byDigest, token.digest, token);
+        addLast(token.owner.tokens, token);
     }
 
     private void remove(Token token) {

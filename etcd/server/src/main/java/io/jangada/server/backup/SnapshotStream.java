@@ -60,7 +60,9 @@ final class SnapshotStream {
         this.ticket = RequestContext.of(out).ticket();
         this.reset = reset;
         Duration stallTimeout = all.member().config().limits().stallTimeout();
-        this.stallNanos = stallTimeout.isPositive() ? stallTimeout.toNanos() : Long.MAX_VALUE;
+        this.stallNanos = stallTimeout.compareTo(Duration.ZERO) > 0
+                ? stallTimeout.toNanos()
+                : Long.MAX_VALUE;
     }
 
     /** Registers the handlers for the client's events. Must be called while the call starts. */

@@ -3,6 +3,7 @@ package io.jangada.server.backup;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcd.SnapshotResponse;
+import io.jangada.network.internal.Daemons;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.shared.call.AnswerStream;
@@ -58,8 +59,7 @@ public final class SnapshotStreams implements AutoCloseable {
         this.streams = streams;
         this.threads = new ThreadPoolExecutor(OPEN_MAX, OPEN_MAX, IDLE_SECONDS, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(), // Only open backups add tasks.
-                Thread.ofPlatform().daemon().name("backup-" + member.config().name() + "-", 0)
-                        .factory());
+                Daemons.numbered("backup-" + member.config().name() + "-"));
         threads.allowCoreThreadTimeOut(true);
     }
 

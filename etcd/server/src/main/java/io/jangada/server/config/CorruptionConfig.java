@@ -27,7 +27,7 @@ public record CorruptionConfig(boolean initialCheck, Duration checkTime, boolean
     static CorruptionConfig of(FlagValues flags) throws ConfigException {
         FeatureGates gates = FeatureGates.parse(flags.text("feature-gates"));
         Duration compactTime = flags.duration("compact-hash-check-time");
-        if (!compactTime.isPositive()) {
+        if (compactTime.compareTo(Duration.ZERO) <= 0) {
             throw new ConfigException("--compact-hash-check-time is " + compactTime.toMillis()
                     + " ms, must be above 0");
         }

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 
 /** All flags of etcd 3.7, and their effects in this server. Immutable. */
 public final class FlagTable {
@@ -174,7 +173,7 @@ public final class FlagTable {
             """;
 
     private static final String OLD = "experimental-";
-    private static final SequencedMap<String, Flag> ALL = read();
+    private static final Map<String, Flag> ALL = read();
 
     private FlagTable() {}
 
@@ -190,8 +189,8 @@ public final class FlagTable {
                 : Optional.empty());
     }
 
-    private static SequencedMap<String, Flag> read() {
-        SequencedMap<String, Flag> flags = new LinkedHashMap<>();
+    private static Map<String, Flag> read() {
+        Map<String, Flag> flags = new LinkedHashMap<>();
         String group = "";
         for (String line : TABLE.lines().toList()) {
             if (line.startsWith("# ")) {
@@ -202,7 +201,7 @@ public final class FlagTable {
                         Flag.Use.valueOf(row[3].toUpperCase(Locale.ROOT)), row[4]));
             }
         }
-        return Collections.unmodifiableSequencedMap(flags);
+        return Collections.unmodifiableMap(flags);
     }
 
     private static Flag.Kind kind(String name) {

@@ -164,19 +164,26 @@ public final class Console {
                 case "cluster" -> send(open.cluster.get(), answer);
                 case "user" -> answer.json(user(caller));
                 case "election" -> send(open.election.get(), answer);
-                case String path when path.startsWith(CLIENTS) -> {
-                    if (open.access.isRoot(caller)) {
-                        clients.apply(path.substring(CLIENTS.length()))
-                                .ifPresentOrElse(answer::json, () -> answer.failed(NOT_FOUND));
+                default -> {
+                    if (question.startsWith(CLIENTS)) {
+                        answerOnClients(question.substring(CLIENTS.length()),
+                                open.access.isRoot(caller), answer);
                     } else {
-                        answer.failed(EtcdError.PERMISSION_DENIED.status());
+                        requests(open, caller).flatMap(shown -> shown.answer(question))
+                                .ifPresentOrElse(coming -> send(coming, answer),
+                                        () -> answer.failed(NOT_FOUND));
                     }
                 }
-                default -> requests(open, caller).flatMap(shown -> shown.answer(question))
-                        .ifPresentOrElse(coming -> send(coming, answer),
-                                () -> answer.failed(NOT_FOUND));
             }
         }, refusal -> answer.failed(refusal.status()));
+    }
+
+    private void answerOnClients(String question, boolean isRoot, Answer answer) {
+        if (isRoot) {
+            clients.apply(question).ifPresentOrElse(answer::json, () -> answer.failed(NOT_FOUND));
+        } else {
+            answer.failed(EtcdError.PERMISSION_DENIED.status());
+        }
     }
 
     /* A page cannot read the name in the browser's certificate. Without users, the name is empty. */

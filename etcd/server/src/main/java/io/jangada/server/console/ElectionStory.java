@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.console;
 
+import static io.jangada.raft.internal.Sequences.backwards;
+
 import io.jangada.raftnode.trace.internal.ElectionStep;
 import io.jangada.raftnode.trace.internal.ElectionStep.Kind;
 import io.jangada.server.trace.internal.Step;
@@ -60,7 +62,7 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
                 }
             }
             steps.add(step(step, winner, names,
-                    OptionalLong.of(step.nanos() - campaign.getFirst().nanos())));
+                    OptionalLong.of(step.nanos() - campaign.get(0).nanos())));
         }
         steps.addAll(unheard);
         int end = steps.size()
@@ -84,11 +86,11 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
                 campaign.add(step);
             }
         }
-        all.subList(0, all.indexOf(campaign.getFirst())).reversed().stream()
+        backwards(all.subList(0, all.indexOf(campaign.get(0)))).stream()
                 .filter(step -> REASONS.contains(step.kind()) || step.kind() == Kind.FOLLOWS
                         || step.kind() == Kind.LEADER)
                 .findFirst().filter(step -> REASONS.contains(step.kind()))
-                .ifPresent(campaign::addFirst);
+                .ifPresent(reason -> campaign.add(0, reason));
         return campaign;
     }
 
@@ -104,7 +106,7 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
     }
 
     private Optional<Step> last(long member, Set<Kind> kinds, LongFunction<String> names) {
-        return recorded.getOrDefault(member, List.of()).reversed().stream()
+        return backwards(recorded.getOrDefault(member, List.of())).stream()
                 .filter(step -> kinds.contains(step.kind()) && step.peer() == winner
                         && step.term() == term)
                 .findFirst().map(step -> step(step, member, names, OptionalLong.empty()));

@@ -77,7 +77,7 @@ public final class CorruptionChecker {
         started = new Started(member, new HashReporter(member, isRebuilding),
                 new CompactionHashes(member.store(), member.readers(),
                         CompactionHashes.STATE_BYTES_MAX));
-        if (config.checkTime().isPositive()) {
+        if (config.checkTime().compareTo(Duration.ZERO) > 0) {
             repeat(member, CorruptCheck.Subject.STATE, config.checkTime());
         }
         if (config.compactHashCheck()) {

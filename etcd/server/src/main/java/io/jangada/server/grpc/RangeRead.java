@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeRequest;
@@ -47,7 +49,7 @@ record RangeRead(LocalMember member, PageCounts counts,
         RangePage page = view.first(request, Long.MAX_VALUE, allowance, Long.MAX_VALUE);
         List<KeyValue> found = page.keyValues();
         return RangeReader.response(page, page.hasMore()
-                ? counts.count(view.unmetered(), request, found.size(), found.getLast().key())
+                ? counts.count(view.unmetered(), request, found.size(), lastOf(found).key())
                 : found.size());
     }
 

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -131,7 +133,7 @@ final class RangeStream {
                 sent += part.getKvsCount();
                 // The key is copied, since a slice would keep its value in memory.
                 rest = RangeReader.after(rest, ByteString
-                        .copyFrom(part.getKvsList().getLast().getKey().asReadOnlyByteBuffer()));
+                        .copyFrom(lastOf(part.getKvsList()).getKey().asReadOnlyByteBuffer()));
                 keys = Math.min(KEYS_MAX, keys * 2);
             }
         }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
+import static io.jangada.raft.internal.Arithmetic.clamp;
+
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
@@ -29,7 +31,7 @@ final class ResponseMemory {
 
     /** The {@link Allowance} up to which the member builds a response as a whole, although it could send parts. */
     static long wholeBytesMax(Ticket ticket) {
-        return Math.clamp(ticket.capacity(Lane.LARGE_RESPONSES) / 2, FIRST_BYTES, WHOLE_BYTES_MAX);
+        return clamp(ticket.capacity(Lane.LARGE_RESPONSES) / 2, FIRST_BYTES, WHOLE_BYTES_MAX);
     }
 
     /** Like {@link #wholeBytesMax}, but small while memory is scarce. Each further slow reader then keeps only a page. */

@@ -64,7 +64,7 @@ record ChecksEndpoint(String name, Supplier<Optional<LocalMember>> member, List<
     /* A path for a single check ignores exclude: otherwise, no check would be left. */
     private List<MemberCheck> asked(HttpExchange exchange) {
         List<String> excluded = exchange.parameter("exclude");
-        boolean isSingle = exchange.path().endsWith("/" + checks.getFirst().label());
+        boolean isSingle = exchange.path().endsWith("/" + checks.get(0).label());
         if (excluded.isEmpty() || isSingle) {
             return checks;
         }

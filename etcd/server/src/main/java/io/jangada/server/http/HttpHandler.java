@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import static io.jangada.raft.internal.Arithmetic.clamp;
+
 import io.jangada.network.internal.ChannelTimers;
 import io.jangada.server.internal.transport.ClientChannel;
 import io.jangada.server.internal.transport.ConnectionErrors;
@@ -158,7 +160,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implemen
     private void hold(long more) {
         heldBytes += more;
         ClientChannel.of(context().channel()).ifPresent(
-                client -> client.holdHeaders(Math.clamp(heldBytes, 0, Integer.MAX_VALUE)));
+                client -> client.holdHeaders(clamp(heldBytes, 0, Integer.MAX_VALUE)));
     }
 
     private static long bytesOf(HttpObject message) {

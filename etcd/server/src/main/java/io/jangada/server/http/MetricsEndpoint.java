@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import io.jangada.network.internal.Daemons;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -37,7 +38,7 @@ final class MetricsEndpoint implements HttpEndpoint {
     /** Its thread ends by itself when no scrape waits. */
     private final Executor scrapes = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MILLISECONDS,
             new ArrayBlockingQueue<>(WAITING_MAX),
-            Thread.ofPlatform().daemon().name("metrics").factory());
+            Daemons.named("metrics"));
 
     /** @param metrics in Prometheus' text format; may block */
     MetricsEndpoint(Supplier<byte[]> metrics) {

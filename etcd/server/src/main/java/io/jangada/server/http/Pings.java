@@ -101,7 +101,7 @@ final class Pings extends IdleStateHandler {
         var unusedPing = codec.encoder().writePing(ofCodec, false, 0, context.newPromise());
         ofCodec.flush();
         long readsBefore = reads;
-        if (times.timeout.isPositive()) {
+        if (times.timeout.compareTo(Duration.ZERO) > 0) {
             ChannelTimers.schedule(context.channel(), () -> {
                 if (reads == readsBefore) {
                     var ignored = context.close();

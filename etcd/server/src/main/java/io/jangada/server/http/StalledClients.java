@@ -46,7 +46,7 @@ final class StalledClients extends ChannelInboundHandlerAdapter {
     }
 
     private void later(ChannelHandlerContext context, Runnable action) {
-        if (timeout.isPositive()) {
+        if (timeout.compareTo(Duration.ZERO) > 0) {
             ChannelTimers.schedule(context.channel(), action, timeout.toNanos(),
                     TimeUnit.NANOSECONDS);
         }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.metrics;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.network.Network;
 import io.jangada.network.PeerStats;
 import io.jangada.network.PeerStats.RoundTrips;
@@ -93,7 +95,7 @@ record PeerMetrics(PrometheusRegistry registry, Network network, String self) {
                 buckets.bucket(bound, told.counts().get(i));
                 bound *= 2;
             }
-            return buckets.bucket(Double.POSITIVE_INFINITY, told.counts().getLast()).build();
+            return buckets.bucket(Double.POSITIVE_INFINITY, lastOf(told.counts())).build();
         }
     }
 }

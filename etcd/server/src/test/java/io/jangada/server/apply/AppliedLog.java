@@ -80,7 +80,7 @@ public final class AppliedLog implements AutoCloseable {
 
     /** Applies the next entry. */
     public ApplyResult apply(InternalRaftRequest.Builder request) {
-        return applier.apply(List.of(new Command(1, ++index, bytes(request)))).getFirst();
+        return applier.apply(List.of(new Command(1, ++index, bytes(request)))).get(0);
     }
 
     /** Applies the next entry, which the state machine must not reject. */

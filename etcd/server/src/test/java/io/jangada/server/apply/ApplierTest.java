@@ -508,13 +508,13 @@ class ApplierTest {
     }
 
     private MessageLite applied(InternalRaftRequest request) {
-        ApplyResult result = applier.apply(List.of(command(request))).getFirst();
+        ApplyResult result = applier.apply(List.of(command(request))).get(0);
         assertThat(result).isInstanceOf(ApplyResult.Done.class);
         return ((ApplyResult.Done) result).response();
     }
 
     private EtcdError refused(InternalRaftRequest request) {
-        ApplyResult result = applier.apply(List.of(command(request))).getFirst();
+        ApplyResult result = applier.apply(List.of(command(request))).get(0);
         assertThat(result).isInstanceOf(ApplyResult.Rejected.class);
         return ((ApplyResult.Rejected) result).error();
     }
@@ -522,7 +522,7 @@ class ApplierTest {
     private ApplyResult inTerm(long term, InternalRaftRequest request) {
         index++;
         return applier.apply(List.of(new Command(new EntryId(term, index),
-                Bytes.wrap(request.toByteArray())))).getFirst();
+                Bytes.wrap(request.toByteArray())))).get(0);
     }
 
     private Command command(InternalRaftRequest request) {

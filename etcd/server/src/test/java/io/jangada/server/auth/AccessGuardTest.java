@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.auth;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -137,10 +138,10 @@ final class AccessGuardTest {
 
         requests.onCancel();
 
-        assertThat(kept.getFirst().call(AccessGuard::currentRefusal))
+        assertThat(kept.get(0).call(AccessGuard::currentRefusal))
                 .contains(EtcdError.PERMISSION_DENIED);
-        assertThat(kept.getLast().call(AccessGuard::currentRefusal)).isEmpty();
-        assertThat(kept.getLast().call(Caller::current).user()).isEqualTo("u");
+        assertThat(lastOf(kept).call(AccessGuard::currentRefusal)).isEmpty();
+        assertThat(lastOf(kept).call(Caller::current).user()).isEqualTo("u");
     }
 
     @Test
@@ -216,7 +217,7 @@ final class AccessGuardTest {
         assertThat(call.received).isEmpty();
         assertThat(call.halfClosed).isFalse();
         fixture.tokens.authenticated("u", SimpleTokens.digest(letters), later);
-        fixture.waiting.getFirst().run();
+        fixture.waiting.get(0).run();
         assertThat(call.received).containsExactly(WRITE);
         assertThat(call.halfClosed).as("and in order").isTrue();
         assertThat(call.callers)
@@ -227,7 +228,7 @@ final class AccessGuardTest {
     void unknownTokenIsRefusedAfterTheWait() {
         FakeCall<Message, Message> call = fixture.call(KVGrpc.getPutMethod(), WRITE,
                 GuardFixture.headers("made-up.99"));
-        fixture.waiting.getFirst().run();
+        fixture.waiting.get(0).run();
         assertThat(call.closedWith).isEqualTo(EtcdError.INVALID_AUTH_TOKEN.status());
         assertThat(call.received).isEmpty();
     }
@@ -236,7 +237,7 @@ final class AccessGuardTest {
     void callFailsIfTheMemberCannotCatchUp() {
         FakeCall<Message, Message> call = fixture.call(KVGrpc.getPutMethod(), WRITE,
                 GuardFixture.headers("made-up.99"));
-        fixture.failing.getFirst().accept(EtcdError.TIMEOUT);
+        fixture.failing.get(0).accept(EtcdError.TIMEOUT);
         assertThat(call.closedWith).isEqualTo(EtcdError.TIMEOUT.status());
         assertThat(call.received).isEmpty();
     }
@@ -578,9 +579,9 @@ final class AccessGuardTest {
         FakeCall<Message, Message> permitted = fixture.call(KVGrpc.getPutMethod(), put, asUser());
         assertThat(fixture.waiting).hasSize(2);
 
-        fixture.waiting.getFirst().run();
+        fixture.waiting.get(0).run();
         fixture.attach(utf8("own/key"));
-        fixture.waiting.getLast().run();
+        lastOf(fixture.waiting).run();
 
         assertThat(denied.closedWith).isEqualTo(EtcdError.PERMISSION_DENIED.status());
         assertThat(permitted.received).containsExactly(put);

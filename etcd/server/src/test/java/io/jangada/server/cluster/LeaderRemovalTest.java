@@ -61,7 +61,7 @@ class LeaderRemovalTest {
     }
 
     private long leader() {
-        return members.getFirst().status().leader();
+        return members.get(0).status().leader();
     }
 
     private void whileStalled(int id, Runnable then) {
@@ -75,7 +75,7 @@ class LeaderRemovalTest {
     }
 
     private void removeLeader() {
-        new ClusterChanges(members.getFirst(), peer -> true).make(new ClusterChange.Remove(1),
+        new ClusterChanges(members.get(0), peer -> true).make(new ClusterChange.Remove(1),
                 new ClusterChanges.Answer() {
                     @Override
                     public void done(List<Member> remaining) {

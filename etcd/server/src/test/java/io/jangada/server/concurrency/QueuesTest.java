@@ -131,7 +131,7 @@ class QueuesTest {
     @Test
     void stoppingMemberLetsTheHolderRepeatItsCall() {
         long lease = lease();
-        ByteString held = lock(lease).told().getFirst().getKey();
+        ByteString held = lock(lease).told().get(0).getKey();
         StreamClient<LockResponse> next = lock(lease());
         Context.CancellableContext drain = Context.ROOT.withCancellation();
         drain.close();
@@ -147,7 +147,7 @@ class QueuesTest {
 
     @Test
     void repeatedCallKeepsThePlaceOfTheCanceledOne() {
-        ByteString held = lock(lease()).told().getFirst().getKey();
+        ByteString held = lock(lease()).told().get(0).getKey();
         long lease = lease();
         StreamClient<LockResponse> first = lock(lease);
         StreamClient<LockResponse> again = lock(lease);
@@ -157,13 +157,13 @@ class QueuesTest {
         delete(held);
         assertThat(again.told()).hasSize(1);
         assertThat(next.told()).isEmpty();
-        delete(again.told().getFirst().getKey());
+        delete(again.told().get(0).getKey());
         assertThat(next.told()).hasSize(1);
     }
 
     @Test
     void resignedLeaderThatCampaignsAgainIsNotObservedAsLeader() {
-        ByteString key = campaign(lease(), "first").told().getFirst().getLeader().getKey();
+        ByteString key = campaign(lease(), "first").told().get(0).getLeader().getKey();
         campaign(lease(), "second");
         queues.hub().register(new WatchRequest(new KeyRange(key, ByteString.EMPTY), 0, Set.of(),
                 false), new WatchListener() {

@@ -19,7 +19,7 @@ class FlagVerdictsTest {
         List<String> wrong = new ArrayList<>();
         for (String line : lines()) {
             List<String> parts = List.of(line.split(" \\| ", -1));
-            String verdict = parts.getFirst();
+            String verdict = parts.get(0);
             boolean isExpected = verdict.startsWith("takes") != verdict.contains(": ");
             String refusal = refusal(parts.subList(1, parts.size()));
             if (isExpected != refusal.isEmpty()) {

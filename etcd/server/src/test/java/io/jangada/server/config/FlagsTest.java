@@ -413,7 +413,7 @@ class FlagsTest {
                 "--initial-cluster=m1=http://stack_etcd1:2380,m2=http://stack_etcd2:2380",
                 "--cors=http://my_page,https://my_page:1"));
 
-        assertThat(config.initialAdvertisePeerUrls().getFirst().hostPort())
+        assertThat(config.initialAdvertisePeerUrls().get(0).hostPort())
                 .isEqualTo(new HostPort("stack_etcd1", 2380));
         assertThat(config.http().allowsOrigin("http://my_page")).isTrue();
         assertThat(ServerUrl.parse("url", "http://[::1]:2380").hostPort())

@@ -148,7 +148,7 @@ class ConsoleCertificateTest {
         text.append("Connection: close\r\nContent-Length: " + json.length() + "\r\n\r\n"
                 + json.replace('\'', '"'));
         try (Socket socket = tls.context().getSocketFactory().createSocket("127.0.0.1",
-                server.clientAddresses().getFirst().getPort())) {
+                server.clientAddresses().get(0).getPort())) {
             socket.getOutputStream().write(text.toString().getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }

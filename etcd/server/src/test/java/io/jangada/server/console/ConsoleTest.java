@@ -161,7 +161,7 @@ class ConsoleTest {
 
     private static HttpRequest.Builder request(OneMember member, String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
-                + member.server().clientAddresses().getFirst().getPort() + path));
+                + member.server().clientAddresses().get(0).getPort() + path));
     }
 
     private static JsonObject json(HttpResponse<String> answer) {

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,16 +53,15 @@ class RegistryTest {
     @Test
     void allMembersFindEachOther() throws Exception {
         put(SIZE, "3");
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var one = CompletableFuture.supplyAsync(() -> join(0xa, "one=http://a:1"), threads);
-            awaitEntries(1);
-            var two = CompletableFuture.supplyAsync(() -> join(0xb, "two=http://b:1"), threads);
-            awaitEntries(2);
-            assertThat(one).isNotDone();
-            assertThat(join(0xc, "three=http://c:1")).isEqualTo(ALL);
-            assertThat(one.get()).isEqualTo(ALL);
-            assertThat(two.get()).isEqualTo(ALL);
-        }
+        Executor threads = task -> new Thread(task).start();
+        var one = CompletableFuture.supplyAsync(() -> join(0xa, "one=http://a:1"), threads);
+        awaitEntries(1);
+        var two = CompletableFuture.supplyAsync(() -> join(0xb, "two=http://b:1"), threads);
+        awaitEntries(2);
+        assertThat(one).isNotDone();
+        assertThat(join(0xc, "three=http://c:1")).isEqualTo(ALL);
+        assertThat(one.get()).isEqualTo(ALL);
+        assertThat(two.get()).isEqualTo(ALL);
         assertThat(get(MEMBERS + "a")).isEqualTo("one=http://a:1");
         assertThat(join(0xb, "two=http://b:1")).as("joining again after a stop").isEqualTo(ALL);
     }
@@ -158,7 +157,7 @@ class RegistryTest {
     }
 
     private String address() {
-        return "127.0.0.1:" + etcd.server().clientAddresses().getFirst().getPort();
+        return "127.0.0.1:" + etcd.server().clientAddresses().get(0).getPort();
     }
 
     private void put(String key, String value) {

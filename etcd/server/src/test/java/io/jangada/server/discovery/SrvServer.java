@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.discovery;
 
+import io.jangada.network.internal.Daemons;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -29,7 +30,7 @@ final class SrvServer implements AutoCloseable {
 
     SrvServer() throws IOException {
         socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-        Thread.ofVirtual().start(this::run);
+        Daemons.named("srv").newThread(this::run).start();
     }
 
     String url() {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -57,7 +58,7 @@ class KeepAliveStreamTest {
         for (long id : IDS) {
             members.add(virtual.startOn(hub, id, IDS, store, new CommittedCommands()));
         }
-        LocalMember member = members.getFirst();
+        LocalMember member = members.get(0);
         keeper.start(member);
         elect(member);
         LeaderDesk desk = new LeaderDesk(member, keeper, new ClusterChanges(member, peer -> true));
@@ -103,7 +104,7 @@ class KeepAliveStreamTest {
         batch.commit();
 
         assertThat(loops.runUntil(() -> !client.told().isEmpty(), LONG)).isTrue();
-        assertThat(client.told().getFirst().getHeader().getRevision()).isEqualTo(atArrival)
+        assertThat(client.told().get(0).getHeader().getRevision()).isEqualTo(atArrival)
                 .isLessThan(store.revision());
     }
 
@@ -112,16 +113,16 @@ class KeepAliveStreamTest {
         renewWhileItIsRevoked();
         keeper.revoked(LEASE);
         assertThat(loops.runUntil(() -> !client.told().isEmpty(), LONG)).isTrue();
-        assertThat(client.told().getFirst().getTTL()).isZero();
+        assertThat(client.told().get(0).getTTL()).isZero();
     }
 
     @Test
     void leaseExtendedByTheNextLeaderIsRenewed() {
         renewWhileItIsRevoked();
-        elect(members.getLast());
-        elect(members.getFirst());
+        elect(lastOf(members));
+        elect(members.get(0));
         assertThat(loops.runUntil(() -> !client.told().isEmpty(), LONG)).isTrue();
-        assertThat(client.told().getFirst().getTTL()).isEqualTo(TTL_SECONDS);
+        assertThat(client.told().get(0).getTTL()).isEqualTo(TTL_SECONDS);
     }
 
     /** A revocation of this term may still take effect. */

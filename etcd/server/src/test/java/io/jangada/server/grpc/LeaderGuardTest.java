@@ -86,7 +86,7 @@ class LeaderGuardTest {
                 }
             };
         });
-        return served.isEmpty() ? client : served.getFirst();
+        return served.isEmpty() ? client : served.get(0);
     }
 
     private static final class Call extends ServerCall<WatchRequest, WatchResponse> {

@@ -118,8 +118,8 @@ class LeaseTurnsTest {
 
         frozen.close();
         assertAllTurnsEnd();
-        assertThat(many.getFirst().getKeysCount()).isEqualTo(1_000);
-        assertThat(leases.getFirst().getLeasesCount()).isEqualTo(LEASES);
+        assertThat(many.get(0).getKeysCount()).isEqualTo(1_000);
+        assertThat(leases.get(0).getLeasesCount()).isEqualTo(LEASES);
     }
 
     @Test

@@ -49,7 +49,7 @@ final class TicketClient<T extends MessageLite> extends ServerCallStreamObserver
     T response() {
         assertThat(status).contains(Status.Code.OK);
         assertThat(responses).hasSize(1);
-        return responses.getFirst();
+        return responses.get(0);
     }
 
     Optional<Status.Code> status() {

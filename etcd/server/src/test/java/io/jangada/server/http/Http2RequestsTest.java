@@ -98,7 +98,7 @@ class Http2RequestsTest {
 
     @Test
     void tooLongBodyIsRefusedAndTheConnectionStaysOpen() throws Exception {
-        Channel proxy = connect(server.clientAddresses().getFirst().getPort(), false);
+        Channel proxy = connect(server.clientAddresses().get(0).getPort(), false);
 
         assertThat(text(ask(proxy, HttpMethod.POST, "/v3/kv/put", " ".repeat(4 << 20))))
                 .startsWith("413 ");
@@ -107,7 +107,7 @@ class Http2RequestsTest {
 
     @Test
     void concurrentRequestsAreLimited() throws Exception {
-        Channel proxy = connect(server.clientAddresses().getFirst().getPort(), false);
+        Channel proxy = connect(server.clientAddresses().get(0).getPort(), false);
         String watch = "{\"create_request\":{\"key\":\"aw==\"}}";
         for (int i = 0; i < Http2Requests.OPEN_MAX; i++) {
             assertThat(begin(proxy, request(HttpMethod.POST, "/v3/watch", watch))).isNotDone();
@@ -124,7 +124,7 @@ class Http2RequestsTest {
 
     @Test
     void metricsUrlServesMetricsOnly() throws Exception {
-        Channel monitor = connect(server.httpAddresses().getFirst().getPort(), false);
+        Channel monitor = connect(server.httpAddresses().get(0).getPort(), false);
 
         assertThat(text(ask(monitor, HttpMethod.GET, "/metrics", "")))
                 .contains("etcd_server_has_leader 1");

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -211,7 +212,7 @@ class Http2ServerTest {
         send(3, message(7), false);
         assertThat(events).containsExactly("ready", "ready", "request 7");
 
-        calls.getFirst().call.request(99);
+        calls.get(0).call.request(99);
         exchange();
         assertThat(events).filteredOn("request 50000"::equals).hasSize(99);
     }
@@ -226,7 +227,7 @@ class Http2ServerTest {
         assertThat(memory.metric().usedDirectMemory())
                 .isLessThanOrEqualTo(Http2Calls.STREAM_WINDOW_BYTES);
 
-        calls.getFirst().call.close(Status.OK, new Metadata());
+        calls.get(0).call.close(Status.OK, new Metadata());
         exchange();
 
         assertThat(events).contains("request 99003");
@@ -240,7 +241,7 @@ class Http2ServerTest {
         }
 
         assertThat(events).filteredOn("request 99000"::equals).hasSize(2);
-        assertThat(scheduler.clients().getFirst().heldBytes()).isGreaterThan(2 * 99_000);
+        assertThat(scheduler.clients().get(0).heldBytes()).isGreaterThan(2 * 99_000);
     }
 
     @Test
@@ -422,19 +423,19 @@ class Http2ServerTest {
 
     @Test
     void headersCountForTheirClientInTransitAndWhileTheCallIsOpen() {
-        long idleBytes = scheduler.clients().getFirst().heldBytes();
+        long idleBytes = scheduler.clients().get(0).heldBytes();
         var ignored = codec.encoder().writeHeaders(context, 1,
                 headers(WATCH).set("long", "~".repeat(7_000)), 0, false, context.newPromise());
         client.flush();
         server.writeInbound(client.<ByteBuf>readOutbound()); // The head of the frame.
         assertThat(calls).isEmpty();
-        assertThat(scheduler.clients().getFirst().heldBytes()).isGreaterThan(idleBytes + 7_000);
+        assertThat(scheduler.clients().get(0).heldBytes()).isGreaterThan(idleBytes + 7_000);
         exchange();
-        assertThat(scheduler.clients().getFirst().heldBytes() - idleBytes).isBetween(7_000L,
+        assertThat(scheduler.clients().get(0).heldBytes() - idleBytes).isBetween(7_000L,
                 13_999L);
-        calls.getFirst().call.close(Status.OK, new Metadata());
+        calls.get(0).call.close(Status.OK, new Metadata());
         exchange();
-        assertThat(scheduler.clients().getFirst().heldBytes()).isEqualTo(idleBytes);
+        assertThat(scheduler.clients().get(0).heldBytes()).isEqualTo(idleBytes);
     }
 
     @ParameterizedTest
@@ -443,10 +444,10 @@ class Http2ServerTest {
     void responseHasTheCompressionOfItsRequestUnlessItWouldHoldUpALoop(String encoding, int bytes,
             boolean isCompressed) {
         begin(1, headers(WATCH).set("grpc-encoding", encoding).set("grpc-accept-encoding", "gzip"));
-        calls.getFirst().call.sendHeaders(new Metadata());
-        calls.getFirst().call.sendMessage(value(bytes));
+        calls.get(0).call.sendHeaders(new Metadata());
+        calls.get(0).call.sendMessage(value(bytes));
         exchange();
-        assertThat(scheduler.clients().getFirst().sentBytes() < bytes).isEqualTo(isCompressed);
+        assertThat(scheduler.clients().get(0).sentBytes() < bytes).isEqualTo(isCompressed);
     }
 
     @Test
@@ -517,7 +518,7 @@ class Http2ServerTest {
     void answeredCallLeavesNoTimer() {
         begin(1, headers(RANGE).set("grpc-timeout", "1S"));
         send(1, message(0), true);
-        calls.getFirst().call.close(Status.OK, new Metadata());
+        calls.get(0).call.close(Status.OK, new Metadata());
         exchange();
         pass(MINUTE);
         assertThat(frames).containsExactly("end 0 null");
@@ -534,7 +535,7 @@ class Http2ServerTest {
         assertThat(codec.connection().local().lastStreamKnownByPeer()).isOne();
         assertThat(drained).isNotDone();
 
-        calls.getFirst().call.close(Status.OK, new Metadata());
+        calls.get(0).call.close(Status.OK, new Metadata());
         server.runPendingTasks();
         server.advanceTimeBy(1, TimeUnit.SECONDS);
         server.runPendingTasks();
@@ -582,7 +583,7 @@ class Http2ServerTest {
         ignored = writer.writeData(context, 3, Unpooled.wrappedBuffer(message(1)), 0, true,
                 context.newPromise());
         send(1, message(1), true);
-        calls.getFirst().call.close(Status.OK, new Metadata());
+        calls.get(0).call.close(Status.OK, new Metadata());
         exchange();
 
         assertThat(calls).hasSize(1);
@@ -598,7 +599,7 @@ class Http2ServerTest {
     private void answer(int stream, int valueBytes) {
         begin(stream, headers(RANGE));
         send(stream, message(0), true);
-        var call = calls.getLast().call;
+        var call = lastOf(calls).call;
         call.sendHeaders(new Metadata());
         call.sendMessage(value(valueBytes));
         call.close(Status.OK, new Metadata());
@@ -641,8 +642,8 @@ class Http2ServerTest {
 
     private Served answering(String path) {
         begin(1, headers(path));
-        calls.getFirst().call.sendHeaders(new Metadata());
-        return calls.getFirst();
+        calls.get(0).call.sendHeaders(new Metadata());
+        return calls.get(0);
     }
 
     private Queue<Consumer<ByteString>> beginLongAnswer() {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -372,7 +373,7 @@ class HttpSiteTest {
                     "{\"peerURLs\":[\"http://127.0.0.1:3\"],\"isLearner\":true}");
             assertThat(added.statusCode()).as(added.body()).isEqualTo(200);
             ids.add(added.body().replaceAll(".*\"member\":\\{\"ID\":(\"\\d+\").*", "$1"));
-            assertThat(post(port, "/v3/cluster/member/remove", "{\"ID\":" + ids.getLast() + "}")
+            assertThat(post(port, "/v3/cluster/member/remove", "{\"ID\":" + lastOf(ids) + "}")
                     .statusCode()).isEqualTo(200);
         }
         assertThat(ids).doesNotHaveDuplicates();
@@ -440,7 +441,7 @@ class HttpSiteTest {
         EtcdServer started = EtcdServer.start(config);
         server = started;
         started.ready().get();
-        return started.clientAddresses().getFirst().getPort();
+        return started.clientAddresses().get(0).getPort();
     }
 
     private EtcdServer running() {

@@ -147,7 +147,7 @@ class StalledClientsTest {
         timePasses();
         assertThat(stream.isResetSent()).as("the member has not made a part yet").isFalse();
 
-        asked.getFirst().accept(ByteString.copyFrom(new byte[100_000]));
+        asked.get(0).accept(ByteString.copyFrom(new byte[100_000]));
         channel.runPendingTasks();
         channel.advanceTimeBy(1, TimeUnit.NANOSECONDS); // A timer adds the part.
         channel.runPendingTasks();

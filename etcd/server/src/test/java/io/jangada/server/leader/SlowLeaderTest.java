@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.leader;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.AskResult;
@@ -39,7 +40,7 @@ class SlowLeaderTest {
                         new ClusterChanges(follower, peer -> true)),
                 (leader, question, patience) -> {
                     asked.add(new CompletableFuture<>());
-                    return asked.getLast();
+                    return lastOf(asked);
                 });
     }
 
@@ -51,8 +52,8 @@ class SlowLeaderTest {
     void lateAnswerIsUsedAfterARetry() {
         calls.ask(RENEWAL, answers::add);
         assertThat(loops.runUntil(() -> asked.size() == 3, LONG)).isTrue();
-        asked.getFirst().complete(answered(RENEWED));
-        asked.getLast().complete(answered(new LeaderAnswer.Time(OptionalLong.empty())));
+        asked.get(0).complete(answered(RENEWED));
+        lastOf(asked).complete(answered(new LeaderAnswer.Time(OptionalLong.empty())));
         loops.runFor(LONG);
         assertThat(answers).containsExactly(RENEWED);
         assertThat(asked).hasSize(3);
@@ -62,7 +63,7 @@ class SlowLeaderTest {
     void requestThatMayHaveBeenExecutedIsNotRepeated() {
         calls.ask(new LeaderQuestion.Change(new ClusterChange.Remove(3)), answers::add);
         loops.runFor(LONG);
-        asked.getFirst().complete(new AskResult.Unknown());
+        asked.get(0).complete(new AskResult.Unknown());
         loops.runFor(LONG);
         assertThat(answers).containsExactly(new LeaderAnswer.Failed(EtcdError.TIMEOUT));
         assertThat(asked).hasSize(1);
@@ -73,7 +74,7 @@ class SlowLeaderTest {
         calls.ask(RENEWAL, answers::add);
         loops.runFor(Duration.ofMillis(1));
         while (answers.isEmpty()) {
-            asked.getLast().complete(new AskResult.Refused());
+            lastOf(asked).complete(new AskResult.Refused());
             loops.runFor(Duration.ofMillis(60));
         }
         assertThat(answers).containsExactly(new LeaderAnswer.Failed(EtcdError.TIMEOUT));

@@ -99,7 +99,7 @@ final class LeaseCluster {
 
     private Seat awaitLeaderAfter(long term) {
         until(() -> !leadersAfter(term).isEmpty());
-        return leadersAfter(term).getFirst();
+        return leadersAfter(term).get(0);
     }
 
     private List<Seat> leadersAfter(long term) {

@@ -41,7 +41,7 @@ class LeaseKeeperTest {
             keeper.granted(LEASE, 1);
             assertThat(loops.runUntil(() -> !committed.all().isEmpty(), LONG)).isTrue();
 
-            InternalRaftRequest revoke = request(committed.all().getFirst());
+            InternalRaftRequest revoke = request(committed.all().get(0));
             assertThat(revoke.getLeaseRevoke().getID()).isEqualTo(LEASE);
             assertThat(member.status().term()).isPositive();
             assertThat(revoke.getHeader()).isEqualTo(

@@ -19,7 +19,7 @@ class DoublingHistogramTest {
         }
         series.observe(9_000_000_000L, 2);
 
-        var told = ((HistogramSnapshot) histogram.collect()).getDataPoints().getFirst();
+        var told = ((HistogramSnapshot) histogram.collect()).getDataPoints().get(0);
         assertThat(told.getLabels().get("label")).isEqualTo("x");
         assertThat(told.getSum()).isEqualTo(18.012_000_002);
         var buckets = told.getClassicBuckets();

@@ -54,7 +54,7 @@ class ServedMetricsTest {
             assertThat(served(member)).as("before the first call").contains(WATCHES + " 0\n",
                     ended("Canceled") + " 0\n", ended("Unavailable") + " 0\n");
             try (RawHttp2 client = new RawHttp2(
-                    member.server().clientAddresses().getFirst().getPort(), 65_535)) {
+                    member.server().clientAddresses().get(0).getPort(), 65_535)) {
                 client.send(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1,
                         RawHttp2.headers("etcdserverpb.Watch/Watch"));
                 served(member, now -> figure(now, WATCHES) == 1);
@@ -187,7 +187,7 @@ class ServedMetricsTest {
         try (var member = OneMember.start(folder)) {
             long peer = ClusterGrpc.newBlockingStub(member.channel())
                     .memberAdd(MemberAddRequest.newBuilder()
-                            .addPeerURLs("http://127.0.0.1:" + FreePorts.reserve(1).getFirst())
+                            .addPeerURLs("http://127.0.0.1:" + FreePorts.reserve(1).get(0))
                             .setIsLearner(true).build())
                     .getMember().getID();
             String failures = "etcd_network_peer_sent_failures_total{To=\""
@@ -242,7 +242,7 @@ class ServedMetricsTest {
     }
 
     private static String served(OneMember member) throws Exception {
-        int port = member.server().clientAddresses().getFirst().getPort();
+        int port = member.server().clientAddresses().get(0).getPort();
         try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .build()) {
             return client.send(HttpRequest

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.watch;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -406,9 +407,9 @@ class EventTurnsTest {
                             .setKey(ByteString.copyFromUtf8(prefix))
                             .setRangeEnd(ByteString.copyFromUtf8(prefix + "z"))
                             .setStartRevision(fromRevision).setProgressNotify(true)
-                            .setPrevKv(watchers.getLast().withPrevious))
+                            .setPrevKv(lastOf(watchers).withPrevious))
                     .build());
-            return watchers.getLast();
+            return lastOf(watchers);
         }
 
         void requestProgress() {

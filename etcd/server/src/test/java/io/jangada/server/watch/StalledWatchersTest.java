@@ -76,7 +76,7 @@ class StalledWatchersTest {
                     .isEqualTo(Status.Code.INTERNAL);
             assertThat(reader.ended).isNotDone();
 
-            Client again = new Client(member, revisions.getFirst(), true);
+            Client again = new Client(member, revisions.get(0), true);
             for (long revision : revisions) {
                 assertThat(again.next()).isEqualTo(revision);
             }

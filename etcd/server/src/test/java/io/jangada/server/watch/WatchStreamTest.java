@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.watch;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -74,7 +75,7 @@ class WatchStreamTest {
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()
                 .setKey(KEY).setStartRevision(startRevision).setProgressNotify(true)).build());
         run();
-        WatchResponse created = client.told().removeFirst();
+        WatchResponse created = client.told().remove(0);
         assertThat(created.getCreated()).isTrue();
         return created;
     }
@@ -120,7 +121,7 @@ class WatchStreamTest {
         for (WatchResponse told : client.told()) {
             assertThat(told.getEvents(0).getKv().getModRevision()).isGreaterThan(header);
             header = told.getHeader().getRevision();
-            assertThat(told.getEventsList().getLast().getKv().getModRevision())
+            assertThat(lastOf(told.getEventsList()).getKv().getModRevision())
                     .isLessThanOrEqualTo(header);
         }
     }

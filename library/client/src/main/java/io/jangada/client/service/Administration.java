@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client.service;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -111,14 +112,14 @@ final class Administration {
                         + " from=" + caller);
         return switch (call.verb()) {
             case ADD_VOTER ->
-                changed(node.membership().addVoter(call.members().getFirst(), call.within()));
-            case ADD_LEARNER -> changed(node.membership().addLearner(call.members().getFirst()));
+                changed(node.membership().addVoter(call.members().get(0), call.within()));
+            case ADD_LEARNER -> changed(node.membership().addLearner(call.members().get(0)));
             case UPDATE ->
-                changed(node.membership().update(call.members().getFirst(), Bytes.EMPTY));
+                changed(node.membership().update(call.members().get(0), Bytes.EMPTY));
             case REMOVE -> changed(node.membership().remove(call.leaving()));
-            case MOVE -> changed(node.membership().move(call.leaving(), call.members().getFirst(),
+            case MOVE -> changed(node.membership().move(call.leaving(), call.members().get(0),
                     call.within()));
-            case TRANSFER -> transfer(node, call.members().getFirst().id());
+            case TRANSFER -> transfer(node, call.members().get(0).id());
             case SNAPSHOT -> node.takeSnapshot().thenApply(at -> done(AdminAnswers.encode(at)));
             case EXPORT -> export(node, call.name());
             case COMPARE -> node.compareMembers(call.within())
@@ -141,7 +142,7 @@ final class Administration {
         Map<Long, List<Member>> rosters = new TreeMap<>();
         for (RaftNode<?> node : nodes) {
             details.add(node.details());
-            rosters.put(details.getLast().group(), node.members());
+            rosters.put(lastOf(details).group(), node.members());
         }
         List<Member> members = nodes.isEmpty()
                 ? formerMembers

@@ -1,6 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client.service;
 
+import static io.jangada.raft.internal.Sequences.backwards;
+import static io.jangada.raft.internal.Sequences.putLast;
+import static io.jangada.raft.internal.Sequences.removeFirstEntry;
+
 import io.jangada.client.internal.Arguments;
 import io.jangada.client.internal.HostAddress;
 import io.jangada.client.internal.Placement;
@@ -51,15 +55,15 @@ final class KnownHosts {
         if (members.isEmpty()) {
             return; // This member joins, and knows nothing newer.
         }
-        members.forEach(member -> seen.putLast(member.id(), member));
+        members.forEach(member -> putLast(seen, member.id(), member));
         while (seen.size() > Placement.HOSTS_MAX) {
-            present.remove(seen.pollFirstEntry().getKey());
+            present.remove(removeFirstEntry(seen).getKey());
         }
         List<Long> ids = members.stream().map(Member::id).toList();
         present.addAll(ids);
-        lastMembers.putLast(group, ids);
+        putLast(lastMembers, group, ids);
         if (lastMembers.size() > GROUPS_MAX) {
-            lastMembers.pollFirstEntry();
+            removeFirstEntry(lastMembers);
         }
     }
 
@@ -76,7 +80,7 @@ final class KnownHosts {
     }
 
     private synchronized List<Member> latestFirst() {
-        return List.copyOf(seen.reversed().values());
+        return backwards(seen.values());
     }
 
     private Set<Long> retired(long group) {

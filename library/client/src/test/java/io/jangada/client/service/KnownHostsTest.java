@@ -15,7 +15,7 @@ class KnownHostsTest {
     @Test
     void lastMembersAreKeptForALimitedNumberOfGroups(@TempDir Path directory) throws IOException {
         try (RaftHost host = RaftHost.builder(7, 1, directory).prepare()) {
-            var known = new KnownHosts(host, member -> member.addresses().getFirst(),
+            var known = new KnownHosts(host, member -> member.addresses().get(0),
                     new Warnings());
             List<Member> members = List.of(Member.of(2, "127.0.0.1:2"));
             for (long group = 0; group <= KnownHosts.GROUPS_MAX; group++) {

@@ -1,11 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.internal;
 
+import static io.jangada.raft.internal.Sequences.addLast;
+import static io.jangada.raft.internal.Sequences.removeFirst;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -21,7 +24,7 @@ public final class LoggedReasons {
 
     private final InstantSource clock;
     /** The reason that has not occurred for the longest time comes first. */
-    private final SequencedSet<String> logged = new LinkedHashSet<>();
+    private final Set<String> logged = new LinkedHashSet<>();
     private Instant minuteStart = Instant.EPOCH;
     private int linesInMinute;
 
@@ -39,9 +42,9 @@ public final class LoggedReasons {
         if (isNew && !takeLine()) {
             return false;
         }
-        logged.addLast(kind);
+        addLast(logged, kind);
         if (logged.size() > REASONS_MAX) {
-            logged.removeFirst();
+            removeFirst(logged);
         }
         return isNew;
     }

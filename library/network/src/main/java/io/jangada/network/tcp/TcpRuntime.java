@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tcp;
 
+import io.jangada.network.internal.Daemons;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -42,7 +43,7 @@ public record TcpRuntime(EventLoopGroup loops, Executor blocking, RandomGenerato
     public static TcpRuntime standalone() {
         var loops = NettyLoops.create(1, new DefaultThreadFactory("network", true));
         var blocking = Executors.newCachedThreadPool(
-                Thread.ofPlatform().daemon().name("network-blocking-", 0).factory());
+                Daemons.numbered("network-blocking-"));
         return new TcpRuntime(loops, blocking, new SplittableRandom(), InstantSource.system());
     }
 

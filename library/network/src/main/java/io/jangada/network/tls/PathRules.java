@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertPathValidatorException;
@@ -59,7 +61,7 @@ record PathRules(TrustedPaths.Role role, Instant now) {
                     || (i < last && AuthorityLimits.hasUncheckedNames(issuer));
         }
         if (needsWholePath) {
-            validate(path.subList(0, last), path.getLast());
+            validate(path.subList(0, last), lastOf(path));
         }
     }
 
@@ -89,7 +91,7 @@ record PathRules(TrustedPaths.Role role, Instant now) {
             CertPathValidator.getInstance("PKIX").validate(
                     CertificateFactory.getInstance("X.509").generateCertPath(links), parameters);
         } catch (GeneralSecurityException | UnsupportedOperationException invalid) {
-            throw new CertificateException("the JDK refuses the path from " + name(links.getFirst())
+            throw new CertificateException("the JDK refuses the path from " + name(links.get(0))
                     + " to " + name(issuer) + ": " + invalid.getMessage(), invalid);
         }
     }

@@ -2,6 +2,7 @@
 package io.jangada.network.tls;
 
 import static io.jangada.network.tls.PathRules.name;
+import static io.jangada.raft.internal.Sequences.lastOf;
 
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -118,7 +119,7 @@ final class TrustedPaths {
 
         /** Whether {@code path}, which begins with the shown certificate, can be extended to a valid one. */
         boolean completes(List<X509Certificate> path) {
-            X500Principal issuer = path.getLast().getIssuerX500Principal();
+            X500Principal issuer = lastOf(path).getIssuerX500Principal();
             for (X509Certificate authority : authoritiesNamed(issuer)) {
                 if (isValid(extended(path, authority))) {
                     return true;
@@ -158,10 +159,10 @@ final class TrustedPaths {
                     || reason instanceof CertificateNotYetValidException) {
                 return reason;
             }
-            return new CertificateException(name(chain.getFirst())
+            return new CertificateException(name(chain.get(0))
                     + " is not signed by a trusted CA: "
                     + (reason == null
-                            ? "the last issuer is " + chain.getLast().getIssuerX500Principal()
+                            ? "the last issuer is " + lastOf(chain).getIssuerX500Principal()
                             : reason.getMessage()));
         }
     }

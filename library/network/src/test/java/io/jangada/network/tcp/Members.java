@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tcp;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.jangada.network.HostPort;
 import io.jangada.network.ListenException;
 import io.jangada.network.PeerAddress;
@@ -15,6 +17,7 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /** Members of one cluster in this process, on ports that are free. */
 final class Members implements AutoCloseable {
@@ -30,7 +33,7 @@ final class Members implements AutoCloseable {
         }
     }
 
-    private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService blocking = Executors.newCachedThreadPool();
     private final TcpRuntime runtime;
     private final List<TcpNetwork> started = new ArrayList<>();
 
@@ -114,6 +117,11 @@ final class Members implements AutoCloseable {
     public void close() {
         started.forEach(TcpNetwork::close);
         runtime.shutdown();
-        blocking.close();
+        blocking.shutdown();
+        try {
+            assertThat(blocking.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -76,7 +76,7 @@ class TcpNetworkTest {
         assertThat(RecordingListener.next(one.heard().connected)).isEqualTo(2);
 
         proxy.network().close();
-        await(() -> one.network().stats().getFirst().connection().lastFailure()
+        await(() -> one.network().stats().get(0).connection().lastFailure()
                 .contains("Connection refused"));
         assertThat(one.heard().gone).isEmpty();
 
@@ -282,11 +282,13 @@ class TcpNetworkTest {
         long each = 20_000;
         var threads = new ArrayList<Thread>();
         for (int i = 0; i < senders; i++) {
-            threads.add(Thread.ofPlatform().start(() -> {
+            Thread thread = new Thread(() -> {
                 for (int n = 1; n <= each; n++) {
                     one.network().send(GROUP, Samples.numbered(1, 2, n));
                 }
-            }));
+            });
+            thread.start();
+            threads.add(thread);
         }
         var random = new Random(seed);
         while (threads.stream().anyMatch(Thread::isAlive)) {

@@ -125,7 +125,7 @@ class TcpStrangersTest {
 
     @Test
     void peerThatStartsLaterCausesNoWarning() throws Exception {
-        HostPort later = new HostPort("127.0.0.1", FreePorts.reserve(1).getFirst());
+        HostPort later = new HostPort("127.0.0.1", FreePorts.reserve(1).get(0));
         Member one = members.start(1, hooked);
         one.network().addPeer(Members.peer(2, later));
         one.network().send(1, Samples.numbered(1, 2, 1));

@@ -86,7 +86,7 @@ public final class TestAuthority {
     public KeyStore trustStore() throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
-        store.setCertificateEntry("ca", TlsFiles.certificates(file).getFirst());
+        store.setCertificateEntry("ca", TlsFiles.certificates(file).get(0));
         return store;
     }
 
@@ -141,7 +141,7 @@ public final class TestAuthority {
     public Path revoke(PeerTls tls) throws IOException {
         Date now = Date.from(Instant.now());
         var builder = new X509v2CRLBuilder(name, now);
-        builder.addCRLEntry(TlsFiles.certificates(tls.certificateFile()).getFirst()
+        builder.addCRLEntry(TlsFiles.certificates(tls.certificateFile()).get(0)
                 .getSerialNumber(), now, CRLReason.keyCompromise);
         try {
             return Files.write(directory.resolve("revoked.crl"), builder.build(

@@ -98,7 +98,7 @@ class TlsFilesTest {
         TestAuthority authority = new TestAuthority(directory, "authority");
         String certificate = Files.readString(authority.file()).strip();
         String list = PemBlock.text("X509 CRL",
-                TlsFiles.revocations(authority.revokeNothing()).getFirst().getEncoded()).strip();
+                TlsFiles.revocations(authority.revokeNothing()).get(0).getEncoded()).strip();
         try (var warnings = new Warnings(TlsFiles.class.getName())) {
             assertThat(TlsFiles.certificates(write(layout.formatted(certificate, certificate))))
                     .hasSize(2);

@@ -242,7 +242,7 @@ class TlsOptionsTest {
     }
 
     private X509Certificate certificate(String name, String... hosts) throws Exception {
-        return TlsFiles.certificates(authority.mutual(name, hosts).certificateFile()).getFirst();
+        return TlsFiles.certificates(authority.mutual(name, hosts).certificateFile()).get(0);
     }
 
     private TlsContexts open(PeerTls tls) throws Exception {

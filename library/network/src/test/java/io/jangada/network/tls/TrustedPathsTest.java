@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -108,10 +109,10 @@ class TrustedPathsTest {
                 .with(new Extension(Extension.nameConstraints, isCritical,
                         new NameConstraints(permitted, null).getEncoded())));
         List<X509Certificate> chain = certificates(team, user, Wish.of(key));
-        TrustedPaths paths = new TrustedPaths(List.of(chain.getLast()), InstantSource.system());
+        TrustedPaths paths = new TrustedPaths(List.of(lastOf(chain)), InstantSource.system());
 
         Throwable refusal = catchThrowable(() -> paths
-                .check(new X509Certificate[]{chain.getFirst()}, TrustedPaths.Role.CLIENT));
+                .check(new X509Certificate[]{chain.get(0)}, TrustedPaths.Role.CLIENT));
 
         assertThat(refusal == null).as("%s", refusal).isEqualTo(isAccepted);
     }
@@ -130,7 +131,7 @@ class TrustedPathsTest {
             throws Exception {
         Path named = new TestAuthority(directory, "named").file();
         ASN1Encodable[] parts = ASN1Sequence
-                .getInstance(TlsFiles.certificates(named).getFirst().getEncoded()).toArray();
+                .getInstance(TlsFiles.certificates(named).get(0).getEncoded()).toArray();
         ASN1Encodable[] fields = ASN1Sequence.getInstance(parts[0]).toArray();
         fields[3] = new DERSequence(); // The issuer. Bouncy Castle's builder refuses an empty one.
         parts[0] = new DERSequence(fields);

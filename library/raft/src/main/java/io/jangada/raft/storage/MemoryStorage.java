@@ -1,5 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft.storage;
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
@@ -133,10 +135,10 @@ public final class MemoryStorage implements Storage {
      * @throws io.jangada.raft.model.InvariantViolation if there would be a gap
      */
     public void append(List<Entry> added) {
-        if (added.isEmpty() || added.getLast().index() < firstIndex()) {
+        if (added.isEmpty() || lastOf(added).index() < firstIndex()) {
             return;
         }
-        int compacted = (int) Math.max(0, firstIndex() - added.getFirst().index());
+        int compacted = (int) Math.max(0, firstIndex() - added.get(0).index());
         long from = added.get(compacted).index();
         Invariant.check(from <= lastIndex() + 1,
                 "an append at index %s would leave a gap in the log, which ends at index %s", from,

@@ -97,7 +97,7 @@ final class Member {
 
     private static void place(List<Entry> log, List<Entry> added) {
         if (!added.isEmpty()) {
-            log.subList((int) added.getFirst().index() - 1, log.size()).clear();
+            log.subList((int) added.get(0).index() - 1, log.size()).clear();
             log.addAll(added);
         }
     }

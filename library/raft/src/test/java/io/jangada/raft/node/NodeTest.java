@@ -90,7 +90,7 @@ final class NodeTest {
     private void settle(Node node) {
         runLoop();
         while (!readies.isEmpty()) {
-            Ready ready = readies.removeFirst();
+            Ready ready = readies.remove(0);
             ready.storageAppend().ifPresent(append -> save(node, append));
             ready.storageApply().ifPresent(apply -> apply(node, apply));
             runLoop();
@@ -204,7 +204,7 @@ final class NodeTest {
         long advances = node.channels().advancec().count();
         node.propose(Bytes.utf8("b"), outcomes::add);
         runLoop();
-        save(node, readies.removeFirst().storageAppend().orElseThrow());
+        save(node, readies.remove(0).storageAppend().orElseThrow());
         assertThat(node.channels().advancec()).isEqualTo(new Channels.Channel(advances + 1, 1));
         settle(node);
         assertThat(node.channels().advancec()).isEqualTo(new Channels.Channel(advances + 2, 0));
@@ -219,11 +219,11 @@ final class NodeTest {
         assertThat(loop).as("woken once").hasSize(1);
         runLoop();
         assertThat(readies).hasSize(1);
-        List<Entry> entries = readies.getFirst().entries();
+        List<Entry> entries = readies.get(0).entries();
         assertThat(entries).extracting(entry -> entry.data().toUtf8()).hasSize(100)
                 .startsWith("p0", "p1").endsWith("p99");
         assertThat(outcomes).hasSize(100)
-                .startsWith(new ProposeOutcome.Appended(entries.getFirst().id()))
+                .startsWith(new ProposeOutcome.Appended(entries.get(0).id()))
                 .endsWith(new ProposeOutcome.Appended(new EntryId(1, 101)));
         settle(node);
         assertThat(node.status().applied()).isEqualTo(101);
@@ -325,7 +325,7 @@ final class NodeTest {
         node.propose(Bytes.utf8("x"), outcomes::add);
         runLoop();
         assertThat(readies).as("not advanced yet").hasSize(1);
-        storage.setHardState(readies.getFirst().hardState());
+        storage.setHardState(readies.get(0).hardState());
         node.advance();
         runLoop();
         assertThat(readies).hasSize(2);
@@ -338,7 +338,7 @@ final class NodeTest {
         node.readIndex(Bytes.utf8("r"), reads::add);
         runLoop();
         assertThat(reads).containsExactly(new ReadOutcome.Accepted(1));
-        assertThat(readies.getFirst().readStates()).singleElement()
+        assertThat(readies.get(0).readStates()).singleElement()
                 .satisfies(state -> assertThat(state.index()).isEqualTo(1));
     }
 

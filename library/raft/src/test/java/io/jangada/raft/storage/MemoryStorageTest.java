@@ -109,7 +109,7 @@ final class MemoryStorageTest {
         List<Entry> all = storage.entries(4, storage.lastIndex() + 1, Long.MAX_VALUE);
         assertThat(all.stream().map(entry -> "" + entry.term()).toList())
                 .containsExactly(expected.split(" ", -1));
-        assertThat(all.getFirst().index()).isEqualTo(4);
+        assertThat(all.get(0).index()).isEqualTo(4);
         assertThat(storage.term(3)).isEqualTo(3);
     }
 

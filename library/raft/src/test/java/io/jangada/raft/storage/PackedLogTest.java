@@ -101,9 +101,9 @@ final class PackedLogTest {
     @Test
     void keepsTheNewestAsTheyAre() throws Exception {
         MemoryStorage storage = full(10_000, 100);
-        Entry before = storage.entries(10_000, 10_001, Long.MAX_VALUE).getFirst();
+        Entry before = storage.entries(10_000, 10_001, Long.MAX_VALUE).get(0);
         storage.pack(10_000);
-        assertThat(storage.entries(10_000, 10_001, Long.MAX_VALUE).getFirst()).isSameAs(before);
+        assertThat(storage.entries(10_000, 10_001, Long.MAX_VALUE).get(0)).isSameAs(before);
         // Packed, an entry takes 16 bytes besides its payload, and 80 if it is not.
         long unpacked = MemoryStorage.UNPACKED_BYTES / 180;
         assertThat(storage.bytes())

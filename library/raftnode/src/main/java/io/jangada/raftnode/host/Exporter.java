@@ -154,7 +154,7 @@ record Exporter(RunningNode<?> node, Path file) {
             entries.addAll(stored.read(first + entries.size(), PAGE_BYTES));
         }
         // Entries of an earlier term belong to a log that a snapshot has replaced.
-        boolean isReplaced = !entries.isEmpty() && entries.getFirst().term() < base.last().term();
+        boolean isReplaced = !entries.isEmpty() && entries.get(0).term() < base.last().term();
         return write(LogTail.after(base, isReplaced ? List.of() : entries), state,
                 node.host.failedGroups.data().closing()).summary(node.status().commit());
     }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.SessionStateMachine;
@@ -42,14 +44,14 @@ record FailureLog(Group group, StateMachine<?> machine, @Nullable CommandBatch b
         boolean hasSessions = machine instanceof SessionStateMachine<?>;
         if (batch.size() == 1 || machine instanceof MemoryStateMachine<?>
                 || (hasSessions && !machine.isPersistent())) {
-            return fields(batch.getFirst()); // See OneByOne.
+            return fields(batch.get(0)); // See OneByOne.
         }
         Optional<Command> current = batch.current();
         if (current.isPresent() && (hasSessions || machine instanceof StagedStateMachine<?>)) {
             return fields(current.get());
         }
         // Only its author knows whether another state machine applies each command as it reads it.
-        return fields(batch.getFirst()) + " lastIndex=" + batch.getLast().index()
+        return fields(batch.get(0)) + " lastIndex=" + lastOf(batch).index()
                 + current.map(read -> " lastRead=" + read.id()).orElse("");
     }
 

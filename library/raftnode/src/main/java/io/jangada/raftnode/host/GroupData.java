@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import static io.jangada.wal.internal.Futures.failureOf;
+
 import io.jangada.raft.StorageAppend;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
@@ -27,8 +29,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -185,20 +186,24 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
     }
 
     private <T> T onWalLoop(long group, Callable<T> change) throws IOException {
-        FutureTask<T> writing = new FutureTask<>(change);
-        walLoop.executeAndWait(writing);
+        CompletableFuture<T> writing = new CompletableFuture<>();
+        walLoop.executeAndWait(() -> {
+            try {
+                writing.complete(change.call());
+            } catch (Throwable failed) { // The caller's thread throws it.
+                writing.completeExceptionally(failed);
+            }
+        });
         if (!writing.isDone()) {
             checkOpen();
             throw new InterruptedIOException(
                     "interrupted while waiting for a WAL write of group " + group);
         }
-        if (writing.state() == Future.State.FAILED) {
-            switch (writing.exceptionNow()) {
-                case IOException failed -> throw failed;
-                case RuntimeException failed -> throw failed;
-                case Throwable failed -> throw new IllegalStateException(failed);
-            }
-        }
-        return writing.resultNow();
+        return switch (failureOf(writing)) {
+            case null -> writing.join();
+            case IOException failed -> throw failed;
+            case RuntimeException failed -> throw failed;
+            case Throwable failed -> throw new IllegalStateException(failed);
+        };
     }
 }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.BasicStatus;
 import io.jangada.raft.ConfChangeRefusal;
 import io.jangada.raft.DropReason;
@@ -389,7 +391,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
 
     private void applied(GroupEvent.Applied done) {
         boolean isLogFull = parts.log.applied(done, parts.snapshots.stateBytes());
-        long term = done.applies().getLast().entries().getLast().term();
+        long term = lastOf(lastOf(done.applies()).entries()).term();
         parts.proposals.lost().applied(term);
         parts.group.termApplied(term);
         parts.snapshots.applied(done.index(), isLogFull);

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.Ready;
 import io.jangada.raft.model.Entry;
 import io.jangada.raftnode.protocol.internal.Envelope;
@@ -25,7 +27,7 @@ final class LogListeners {
             tell(listeners.get(i), ready);
         }
         if (!ready.entries().isEmpty()) {
-            lastIndex = ready.entries().getLast().index();
+            lastIndex = lastOf(ready.entries()).index();
         }
     }
 
@@ -34,8 +36,8 @@ final class LogListeners {
             listener.missedTo(ready.snapshot().index());
         }
         List<Entry> entries = ready.entries();
-        if (!entries.isEmpty() && entries.getFirst().index() <= lastIndex) {
-            listener.truncatedTo(entries.getFirst().index() - 1);
+        if (!entries.isEmpty() && entries.get(0).index() <= lastIndex) {
+            listener.truncatedTo(entries.get(0).index() - 1);
         }
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);

@@ -133,7 +133,7 @@ public record NewGroups(OpenHost host) {
         return route.isEmpty()
                 ? CompletableFuture.supplyAsync(() -> ownHistory(group, generation).encode(),
                         host.fileWork)
-                : ask(route.getFirst(), number -> new PeerMessage.HistoryWanted(number, group,
+                : ask(route.get(0), number -> new PeerMessage.HistoryWanted(number, group,
                         generation, route.subList(1, route.size())));
     }
 

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
@@ -321,7 +323,7 @@ public final class RecoveryPlanner {
         while (index <= own.last().index()) {
             List<Entry> page = stored.read(index, PAGE_BYTES);
             page.forEach(entry -> addTerm(terms, entry.id()));
-            index = page.getLast().index() + 1;
+            index = lastOf(page).index() + 1;
         }
         return terms;
     }

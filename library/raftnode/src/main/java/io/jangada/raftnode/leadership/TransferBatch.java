@@ -24,7 +24,7 @@ final class TransferBatch {
 
     private record Begun(PlannedTransfer transfer, CompletableFuture<TransferResult> result) {
         boolean hasFailed() {
-            return !(result.resultNow() instanceof TransferResult.Transferred);
+            return !(result.join() instanceof TransferResult.Transferred);
         }
     }
 

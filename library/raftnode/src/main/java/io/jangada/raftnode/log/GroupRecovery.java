@@ -282,7 +282,7 @@ public final class GroupRecovery {
     }
 
     private long term(long index) throws IOException {
-        return stored.read(index, 0).getFirst().term();
+        return stored.read(index, 0).get(0).term();
     }
 
     private AppliedState fromFile(AppliedState held) throws IOException {

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.log;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.confchange.internal.Changed;
 import io.jangada.raft.confchange.internal.Changer;
 import io.jangada.raft.confchange.internal.ConfChangeException;
@@ -81,7 +83,7 @@ public record LogTail(AppliedState base, List<Entry> entries) {
 
     /** The last entry. */
     public EntryId last() {
-        return entries.isEmpty() ? base.last() : entries.getLast().id();
+        return entries.isEmpty() ? base.last() : lastOf(entries).id();
     }
 
     /** The members after the last entry. */
@@ -141,15 +143,15 @@ public record LogTail(AppliedState base, List<Entry> entries) {
         } catch (RuntimeException own) { // No group runs yet that would log the entry.
             own.addSuppressed(new IllegalStateException(
                     "the state machine failed to apply a batch of entries index="
-                            + batch.getFirst().index() + " term="
-                            + batch.getFirst().term() + " lastIndex=" + batch.getLast().index()));
+                            + batch.get(0).index() + " term="
+                            + batch.get(0).term() + " lastIndex=" + lastOf(batch).index()));
             throw own;
         }
     }
 
     private static List<Command> firstBatch(List<Command> commands, GroupLimits limits) {
         int countMax = Math.min(commands.size(), limits.applyBatchCountMax());
-        long bytes = commands.getFirst().data().size();
+        long bytes = commands.get(0).data().size();
         int count = 1;
         while (count < countMax
                 && bytes + commands.get(count).data().size() <= limits.applyBatchBytesMax()) {

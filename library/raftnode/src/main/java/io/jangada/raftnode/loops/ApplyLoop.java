@@ -162,7 +162,7 @@ public final class ApplyLoop implements Executor {
         thread = null;
         pool.turnEnded(this);
         if (hasAside()) {
-            Aside aside = asides.removeFirst();
+            Aside aside = asides.remove(0);
             taskCount.addAndGet(1 - doneCount);
             if (aside.isSave()) {
                 pool.save(this, () -> runAside(aside));

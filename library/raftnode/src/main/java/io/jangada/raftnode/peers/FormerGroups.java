@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.peers;
 
+import static io.jangada.raft.internal.Sequences.putLast;
+import static io.jangada.raft.internal.Sequences.removeFirstEntry;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -11,7 +14,7 @@ import io.jangada.wal.disk.Disk;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
@@ -41,7 +44,7 @@ public final class FormerGroups {
     private final long memberId;
     private final AddressFile file;
     private final Executor fileWork;
-    private final SequencedMap<Long, LastMembers> groups = new LinkedHashMap<>();
+    private final Map<Long, LastMembers> groups = new LinkedHashMap<>();
 
     /** Reads the file in {@code directory}. */
     public FormerGroups(long memberId, Disk disk, Path directory, Executor fileWork) {
@@ -64,9 +67,9 @@ public final class FormerGroups {
     }
 
     public synchronized void add(LastMembers last) {
-        groups.putLast(last.group(), last);
+        putLast(groups, last.group(), last);
         if (groups.size() > COUNT_MAX) {
-            groups.pollFirstEntry();
+            removeFirstEntry(groups);
         }
         if (file.changed()) {
             fileWork.execute(() -> file.flush(this::encode));

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.proposals;
 
+import static io.jangada.raft.internal.Sequences.removeFirst;
+
 import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Clock;
@@ -96,7 +98,7 @@ public final class OwnSession implements GroupPart {
         // The group keeps every result from the oldest open call on, so the distance to that call has the limit.
         while (session != NONE && !waiting.isEmpty()
                 && (numbered.isEmpty() || nextNumber - numbered.firstKey() < Session.OPEN_MAX)) {
-            Call call = waiting.removeFirst();
+            Call call = removeFirst(waiting);
             call.session = session;
             call.number = nextNumber++;
             numbered.put(call.number, call);

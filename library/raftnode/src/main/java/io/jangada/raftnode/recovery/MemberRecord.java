@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.recovery;
 
+import static io.jangada.raft.internal.Arithmetic.clamp;
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Run;
@@ -111,7 +114,7 @@ public final class MemberRecord {
         out.map(peers, run -> run.write(out));
         out.map(Maps.first(losses, LOSSES_MAX), wasVoter -> out.int64(0).flag(wasVoter));
         out.list(lostRuns, run -> run.write(out.int64(isProvisional ? PROVISIONAL : HAS_VOTED)));
-        int logsPerPeer = LOGS_MAX / Math.clamp(logs.size(), 1, PEERS_MAX);
+        int logsPerPeer = LOGS_MAX / clamp(logs.size(), 1, PEERS_MAX);
         out.map(Maps.first(logs, PEERS_MAX), peer -> {
             peer.run().write(out);
             out.map(Maps.first(new TreeMap<>(peer.durable()), logsPerPeer), out::entryId);
@@ -135,7 +138,7 @@ public final class MemberRecord {
 
     /** The current run. */
     public Run run() {
-        return new Run(runNumber, nonces.getLast());
+        return new Run(runNumber, lastOf(nonces));
     }
 
     /**
@@ -186,7 +189,7 @@ public final class MemberRecord {
     private static <T> void add(List<T> runs, T run) {
         runs.add(run);
         if (runs.size() > RUNS_MAX) {
-            runs.removeFirst();
+            runs.remove(0);
         }
     }
 

@@ -293,7 +293,7 @@ public final class SessionTable {
         out.writeLong(nowMillis);
         List<Entry> stored = new ArrayList<>(sessions.values());
         if (rules != null) {
-            stored.addFirst(asSession(rules));
+            stored.add(0, asSession(rules));
         }
         out.writeInt(stored.size());
         for (Entry session : stored) {

@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
+import static io.jangada.raft.internal.Arithmetic.ceilDiv;
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.FileDisk;
@@ -12,7 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -57,14 +60,14 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
 
     /** Whether the application's directory is empty. */
     boolean isEmpty() {
-        return items.getLast().name().equals(STATE);
+        return lastOf(items).name().equals(STATE);
     }
 
     FileTree withChecksums(BooleanSupplier isCancelled) throws IOException {
         if (hasChecksums) {
             return this;
         }
-        SequencedMap<String, Manifest.Item> summed = new LinkedHashMap<>();
+        Map<String, Manifest.Item> summed = new LinkedHashMap<>();
         Pieces checkRunning = (piece, position) -> {
             if (isCancelled.getAsBoolean()) {
                 throw new InterruptedIOException(
@@ -158,7 +161,7 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
     static long blockBytes(Manifest.Item item) {
         return item.isDirectory()
                 ? BLOCK_BYTES
-                : Math.ceilDiv(item.bytes(), BLOCK_BYTES) * BLOCK_BYTES;
+                : ceilDiv(item.bytes(), BLOCK_BYTES) * BLOCK_BYTES;
     }
 
     /* A disk would call fsync for each directory, which the application's copy does not need. */

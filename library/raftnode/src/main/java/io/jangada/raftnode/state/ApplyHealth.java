@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.state;
 
+import static io.jangada.raft.internal.Arithmetic.ceilDiv;
+
 import io.jangada.raft.BasicStatus;
 import java.time.Duration;
 
@@ -40,8 +42,8 @@ public final class ApplyHealth {
 
     /** @param tick the length of a tick */
     ApplyHealth(Duration tick) {
-        patienceTicks = Math.ceilDiv(PATIENCE_CHECKS * CHECK_INTERVAL.toNanos(), tick.toNanos());
-        restTicks = Math.ceilDiv(REST.toNanos(), tick.toNanos());
+        patienceTicks = ceilDiv(PATIENCE_CHECKS * CHECK_INTERVAL.toNanos(), tick.toNanos());
+        restTicks = ceilDiv(REST.toNanos(), tick.toNanos());
         patienceEndTick = patienceTicks;
     }
 

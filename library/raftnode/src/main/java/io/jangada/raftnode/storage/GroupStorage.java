@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.storage;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
@@ -228,7 +230,7 @@ public final class GroupStorage implements Storage {
 
     /** Records that the apply loop is done with {@code entries}. */
     public void applied(List<Entry> entries) {
-        appliedTo(entries.getLast().index());
+        appliedTo(lastOf(entries).index());
         useCount++;
         flow.addApplying(-bytes(entries));
         shareMemory();
@@ -299,13 +301,13 @@ public final class GroupStorage implements Storage {
     }
 
     private void outline(List<Entry> added) {
-        long from = Math.max(added.getFirst().index(), firstIndex);
+        long from = Math.max(added.get(0).index(), firstIndex);
         if (from <= lastIndex()) {
             terms.tailMap(from, true).clear();
             confChanges.tailSet(from, true).clear();
             lastTerm = terms.lastEntry().getValue();
         }
-        for (int i = (int) (from - added.getFirst().index()); i < added.size(); i++) {
+        for (int i = (int) (from - added.get(0).index()); i < added.size(); i++) {
             Entry entry = added.get(i);
             if (entry.term() != lastTerm) {
                 lastTerm = entry.term();

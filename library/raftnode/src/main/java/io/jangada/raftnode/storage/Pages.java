@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.storage;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.storage.EntrySlices;
@@ -74,23 +76,23 @@ public final class Pages {
             throw new InvariantViolation(
                     "entry " + from + " was requested before it was read back from the WAL");
         }
-        long first = page.getFirst().index();
+        long first = page.get(0).index();
         List<Entry> taken = EntrySlices.slice(page, (int) (from - first),
                 (int) Math.min(page.size(), to - first), bytesMax);
-        if (taken.getLast().index() == page.getLast().index()) {
-            loaded.removeIf(one -> one.getFirst().index() == first);
+        if (lastOf(taken).index() == lastOf(page).index()) {
+            loaded.removeIf(one -> one.get(0).index() == first);
         }
         return taken;
     }
 
     /** Drops the pages that end at {@code index} or before. */
     void dropTo(long index) {
-        loaded.removeIf(page -> page.getLast().index() <= index);
+        loaded.removeIf(page -> lastOf(page).index() <= index);
     }
 
     private @Nullable List<Entry> page(long index) {
         for (List<Entry> page : loaded) {
-            if (page.getFirst().index() <= index && index <= page.getLast().index()) {
+            if (page.get(0).index() <= index && index <= lastOf(page).index()) {
                 return page;
             }
         }

@@ -88,7 +88,7 @@ class GroupLoopTest {
         post(new GroupEvent.Stop(new IOException("later")));
 
         assertThat(engine.failures).singleElement().isInstanceOf(IllegalStateException.class);
-        assertThat(engine.events).containsExactly(new GroupEvent.Stop(engine.failures.getFirst()));
+        assertThat(engine.events).containsExactly(new GroupEvent.Stop(engine.failures.get(0)));
     }
 
     private void post(GroupEvent event) {

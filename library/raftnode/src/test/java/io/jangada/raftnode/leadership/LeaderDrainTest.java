@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.VirtualEventLoops;
@@ -38,7 +39,7 @@ class LeaderDrainTest {
             throw new AssertionError(thrown);
         }), Collections.nCopies(groups, () -> {
             begun.add(new CompletableFuture<>());
-            return begun.getLast();
+            return lastOf(begun);
         }));
     }
 

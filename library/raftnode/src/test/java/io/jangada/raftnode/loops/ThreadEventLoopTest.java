@@ -178,7 +178,7 @@ class ThreadEventLoopTest {
         var together = new CyclicBarrier(THREADS);
         for (int i = 0; i < THREADS; i++) {
             int[] own = last[i];
-            threads.add(Thread.ofPlatform().start(() -> {
+            Thread thread = new Thread(() -> {
                 for (int k = 1; k <= TASKS; k++) {
                     int number = k;
                     if (number % 10 == 0) {
@@ -202,7 +202,9 @@ class ThreadEventLoopTest {
                         default -> loop.executeInPlace(task);
                     }
                 }
-            }));
+            });
+            thread.start();
+            threads.add(thread);
         }
         for (Thread thread : threads) {
             thread.join();

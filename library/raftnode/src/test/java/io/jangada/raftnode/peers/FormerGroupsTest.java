@@ -28,7 +28,7 @@ class FormerGroupsTest {
 
         all.forEach(open(1)::add);
         assertThat(writes).hasSize(1);
-        writes.getFirst().run();
+        writes.get(0).run();
 
         assertThat(open(1).all()).isEqualTo(all.subList(1, all.size()));
         assertThat(open(2).all()).isEmpty();

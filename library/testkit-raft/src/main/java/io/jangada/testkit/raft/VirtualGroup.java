@@ -107,7 +107,7 @@ final class VirtualGroup<R, S> {
     void check(boolean isLast) {
         try {
             if (!mistakes.isEmpty()) {
-                throw mistakes.getFirst();
+                throw mistakes.get(0);
             }
             if (checksSaves) {
                 running.values().forEach(member -> member.saves().maybeSave());

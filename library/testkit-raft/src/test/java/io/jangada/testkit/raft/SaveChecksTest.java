@@ -100,8 +100,8 @@ class SaveChecksTest {
 
         @Override
         public Long apply(Bytes command) throws IOException {
-            if (mistake.equals("late") && Files.exists(saves.getFirst())) {
-                Files.writeString(saves.getFirst().resolve("rest"), "late");
+            if (mistake.equals("late") && Files.exists(saves.get(0))) {
+                Files.writeString(saves.get(0).resolve("rest"), "late");
             }
             Files.writeString(live.resolve("count"), Long.toString(read() + 1));
             Files.writeString(live.resolve(read() + ".table"), "row");

@@ -4,6 +4,7 @@ package io.jangada.checker.cycle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
@@ -91,7 +92,8 @@ final class Graph {
             node = before[node];
             path.add(node);
         } while (node != from);
-        return path.reversed();
+        Collections.reverse(path);
+        return path;
     }
 
     /** One run of Tarjan's algorithm. */

@@ -116,7 +116,7 @@ public final class Execution {
     }
 
     private Response.Done txn(Request.Txn txn, long header, Response told, List<Boolean> path) {
-        boolean holds = path.removeFirst();
+        boolean holds = path.remove(0);
         List<Request.Op> ops = holds ? txn.success() : txn.failure();
         List<Response.Done> toldParts = told instanceof Response.Txn parts
                 && parts.responses().size() == ops.size() ? parts.responses() : List.of();

@@ -96,8 +96,8 @@ final class Search<S, I, O> {
                 if (order.isEmpty()) {
                     return new LinearResult(Answer.ILLEGAL, ids(longest));
                 }
-                int call = order.removeLast();
-                state = states.removeLast();
+                int call = order.remove(/* index */ order.size() - 1);
+                state = states.remove(states.size() - 1);
                 unlift(call);
                 entry = next[callEntry(call)];
             }

@@ -61,7 +61,8 @@ final class Evidence {
     boolean fits(long revision, List<Event> events) {
         Set<KeyValue> made = new HashSet<>();
         Set<Bytes> changed = new HashSet<>();
-        for (Event event : events.reversed()) {
+        for (int i = events.size() - 1; i >= 0; i--) {
+            Event event = events.get(i);
             Bytes key = event.kv().key();
             if (lineage.isUnchanged(key, revision)
                     || (changed.add(key) && !lineage.mayFollow(event))) {

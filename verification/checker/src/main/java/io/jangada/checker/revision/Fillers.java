@@ -141,7 +141,7 @@ final class Fillers {
                     revision);
         }
         return claimed(ViolationKind.EARLY_LEASE_EXPIRY, "revision " + revision
-                + " looks like the expiry of lease " + found.early().getFirst()
+                + " looks like the expiry of lease " + found.early().get(0)
                 + ", whose TTL had not elapsed yet", revision);
     }
 
@@ -170,7 +170,8 @@ final class Fillers {
         Set<Request> asked = new HashSet<>();
         tries += (ledger.unknowns().size() + ledger.history().watches().size())
                 / OPERATIONS_A_TRY;
-        for (Operation each : ledger.unknowns().reversed()) {
+        for (int i = ledger.unknowns().size() - 1; i >= 0; i--) {
+            Operation each = ledger.unknowns().get(i);
             boolean isFree = each.callNanos() <= knownByNanos && !used.containsKey(each)
                     && (standard == Standard.CLOCK || (!reserved.isElsewhere(each, revision)
                             && evidence.mayFit(revision, each.request())));
@@ -191,7 +192,7 @@ final class Fillers {
         if (deleted.isEmpty()) {
             return keys.leases();
         }
-        long lease = keys.get(deleted.getFirst()).lease();
+        long lease = keys.get(deleted.get(0)).lease();
         return lease == 0 ? List.of() : List.of(lease);
     }
 
@@ -241,8 +242,8 @@ final class Fillers {
     private List<Event> tryOut(Filler filler, long revision) {
         List<Event> events = Execution
                 .run(keys, filler.request(), revision, new Response.Unknown()).events();
-        for (Event event : events.reversed()) {
-            keys.undo(event);
+        for (int i = events.size() - 1; i >= 0; i--) {
+            keys.undo(events.get(i));
         }
         return events;
     }

@@ -160,8 +160,8 @@ final class Replay {
     }
 
     private void undo(List<Event> events) {
-        for (Event event : events.reversed()) {
-            keys.undo(event);
+        for (int i = events.size() - 1; i >= 0; i--) {
+            keys.undo(events.get(i));
         }
     }
 

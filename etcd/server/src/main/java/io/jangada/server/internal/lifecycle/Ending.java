@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import static io.jangada.wal.internal.Futures.failureOf;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.StartException;
@@ -72,8 +74,7 @@ final class Ending {
 
     /** Whether the member stopped before it was ready, with a {@link StartException} that tells the operator why. */
     boolean isARefusal() {
-        return state.get() == State.FAILED && ready.isCompletedExceptionally()
-                && ready.exceptionNow() instanceof StartException;
+        return state.get() == State.FAILED && failureOf(ready) instanceof StartException;
     }
 
     /** Stops the member, so that the next start rebuilds it. */

@@ -2,6 +2,7 @@
 package io.jangada.server.internal.lifecycle;
 
 import io.jangada.network.HostPort;
+import io.jangada.network.internal.Daemons;
 import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.Roster;
@@ -187,8 +188,7 @@ final class Joining {
             /* Each member has its own thread, since the look-up of a name may take longer than the question. */
             replies.put(other, CompletableFuture
                     .supplyAsync(() -> inquiry.ask(other, isTls(other)).join(),
-                            task -> Thread.ofPlatform().daemon().name("ask-" + other)
-                                    .start(task))
+                            task -> Daemons.named("ask-" + other).newThread(task).start())
                     .orTimeout(patience.answer().toMillis(), TimeUnit.MILLISECONDS));
         }
         List<Answer> answers = new ArrayList<>();

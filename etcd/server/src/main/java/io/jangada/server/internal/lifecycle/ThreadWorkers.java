@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import io.jangada.network.internal.Daemons;
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.network.tcp.TcpRuntime;
 import io.jangada.raftnode.Clock;
@@ -54,7 +55,7 @@ final class ThreadWorkers implements Workers {
         int count = 2 * turns;
         return new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(UNSCHEDULED_TASKS_MAX),
-                Thread.ofPlatform().daemon().name(prefix + "-", 0).factory());
+                Daemons.numbered(prefix + "-"));
     }
 
     @Override
@@ -96,7 +97,7 @@ final class ThreadWorkers implements Workers {
 
     @Override
     public Executor stopper() {
-        return task -> Thread.ofPlatform().name("stop-" + memberName).start(task);
+        return task -> new Thread(task, "stop-" + memberName).start();
     }
 
     /** The threads, clock and randomness for connections to peers. */

@@ -17,6 +17,8 @@ final class Claim extends Chain.Link<Claim> implements Turn {
     long amount;
     /** Whether the turn lasts until the client has sent or read more. */
     boolean needsClient;
+    /** Orders the claims of a {@link Line}. */
+    long place;
     /** Null unless the claim waits. */
     @Nullable
     Wait wait;

@@ -1,28 +1,35 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.scheduler;
 
+import static io.jangada.raft.internal.Sequences.backwards;
+import static io.jangada.raft.internal.Sequences.putLast;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.SequencedMap;
-import java.util.SequencedSet;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Claims that wait. Clients take turns, and so do the connections of each client. The scheduler's lock guards the line. */
 final class Line {
+    private static final Comparator<Claim> OLDEST_FIRST = Comparator
+            .comparingLong(claim -> claim.place);
+
     /** The next client comes first, and so do its next connection and that connection's oldest claim. */
-    private final SequencedMap<Client, SequencedMap<Client.Connection, SequencedSet<Claim>>> waiting = new LinkedHashMap<>();
+    private final Map<Client, Map<Client.Connection, NavigableSet<Claim>>> waiting = new LinkedHashMap<>();
+    private long addedCount;
 
     void add(Claim claim) {
+        claim.place = addedCount++;
         Client.Connection connection = claim.call.connection;
         waiting.computeIfAbsent(connection.client, client -> new LinkedHashMap<>())
-                .computeIfAbsent(connection, first -> new LinkedHashSet<>()).add(claim);
+                .computeIfAbsent(connection, first -> new TreeSet<>(OLDEST_FIRST)).add(claim);
     }
 
     void remove(Claim claim) {
@@ -61,24 +68,23 @@ final class Line {
     /** Moves {@code connection} and its client to the end of the line, and returns its oldest claim. */
     Claim rotate(Client.Connection connection) {
         var connections = requireNonNull(waiting.get(connection.client));
-        SequencedSet<Claim> claims = requireNonNull(connections.get(connection));
-        waiting.putLast(connection.client, connections);
-        connections.putLast(connection, claims);
-        return claims.getFirst();
+        NavigableSet<Claim> claims = requireNonNull(connections.get(connection));
+        putLast(waiting, connection.client, connections);
+        putLast(connections, connection, claims);
+        return claims.first();
     }
 
     /** The last claim of the client, and of its connection, with the most claims. */
     Claim lastOfLongest() {
         var connections = Collections.max(waiting.values(), Comparator
                 .comparingInt(client -> client.values().stream().mapToInt(Set::size).sum()));
-        return Collections
-                .max(connections.sequencedValues().reversed(), Comparator.comparingInt(Set::size))
-                .getLast();
+        return Collections.max(backwards(connections.values()), Comparator.comparingInt(Set::size))
+                .last();
     }
 
     /** The oldest claim of each connection. */
     Stream<Claim> oldest() {
         return waiting.values().stream().flatMap(client -> client.values().stream())
-                .map(SequencedSet::getFirst);
+                .map(NavigableSet::first);
     }
 }

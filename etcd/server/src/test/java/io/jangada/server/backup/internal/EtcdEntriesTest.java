@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.backup.internal;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -274,12 +275,12 @@ class EtcdEntriesTest {
             String url = "http://127.0.0.1:" + ports.get(i);
             servers.add(EtcdServer.start(OneMember.config(directories.get(i)).listenPeerUrls(url)
                     .initialAdvertisePeerUrls(url).electionTimeoutMillis(500).build()));
-            opened.push(servers.getLast());
+            opened.push(lastOf(servers));
         }
 
         for (EtcdServer server : servers) {
             server.ready().get();
-            try (Client client = new Client(server.clientAddresses().getFirst().getPort())) {
+            try (Client client = new Client(server.clientAddresses().get(0).getPort())) {
                 assertThat(keys(client)).containsExactly("a");
                 assertThat(members(client)).map(Member::getIsLearner).containsExactly(false, false);
             }
@@ -421,7 +422,7 @@ class EtcdEntriesTest {
     private Client start(ServerConfig config) throws Exception {
         OneMember member = OneMember.start(config);
         opened.push(member);
-        Client client = new Client(member.server().clientAddresses().getFirst().getPort());
+        Client client = new Client(member.server().clientAddresses().get(0).getPort());
         opened.push(client);
         return client;
     }
@@ -457,7 +458,7 @@ class EtcdEntriesTest {
     }
 
     private static int port() throws IOException {
-        return FreePorts.reserve(1).getFirst();
+        return FreePorts.reserve(1).get(0);
     }
 
     private static String learner(long id, int port) {

@@ -44,11 +44,11 @@ final class Holdings {
                     "auth " + auth.getEnabled() + " at revision " + auth.getAuthRevision(),
                     "alarms " + alarms(member).stream().map(Holdings::text).sorted().toList())));
         }
-        var ignored = disarm(members.getFirst());
+        var ignored = disarm(members.get(0));
         for (int i = 0; i < members.size(); i++) {
             all.get(i).addAll(data(members.get(i)));
         }
-        var unused = members.getFirst().auth().authEnable(AuthEnableRequest.getDefaultInstance());
+        var unused = members.get(0).auth().authEnable(AuthEnableRequest.getDefaultInstance());
         for (int i = 0; i < members.size(); i++) {
             all.get(i).addAll(usersAndRoles(members.get(i)));
         }

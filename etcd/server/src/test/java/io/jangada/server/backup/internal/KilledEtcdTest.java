@@ -81,11 +81,11 @@ class KilledEtcdTest {
     void importedMembersHoldWhatEtcdHoldsOnACopy() throws Exception {
         long first = Long.getLong("jangada.seed", 0);
         Map<Long, Future<List<Directory>>> runs = new TreeMap<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(CLUSTERS_AT_ONCE)) {
-            for (long seed = first; seed < first + Long.getLong("jangada.imports", 20); seed++) {
-                runs.put(seed, threads.submit(new Run(seed, folder.resolve("seed-" + seed))));
-            }
+        ExecutorService threads = Executors.newFixedThreadPool(CLUSTERS_AT_ONCE);
+        for (long seed = first; seed < first + Long.getLong("jangada.imports", 20); seed++) {
+            runs.put(seed, threads.submit(new Run(seed, folder.resolve("seed-" + seed))));
         }
+        threads.shutdown();
         List<Directory> equal = new ArrayList<>();
         List<String> failed = new ArrayList<>();
         for (var run : runs.entrySet()) {
@@ -132,7 +132,7 @@ class KilledEtcdTest {
                 directories.add(new Directory(lag(place), entriesOnlyInTheLog(place)));
             }
             copy(killed, copy);
-            List<String> expected = holdings(this::startEtcd).getFirst();
+            List<String> expected = holdings(this::startEtcd).get(0);
             assertThat(holdings(this::startJangada))
                     .allSatisfy(lines -> assertThat(lines).containsExactlyElementsOf(expected));
             delete(killed);
@@ -175,34 +175,35 @@ class KilledEtcdTest {
             List<LoggedProcess> programs = new ArrayList<>();
             Map<Path, byte[]> stalled = new HashMap<>();
             AtomicBoolean isKilled = new AtomicBoolean();
-            try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
-                try {
-                    for (MemberUrls place : places) {
-                        programs.add(etcd(place, killed,
-                                lag(place) == Lag.USUAL
-                                        ? List.of()
-                                        : List.of("--backend-batch-interval=1h")));
-                    }
-                    for (MemberUrls place : places) {
-                        programs.get(places.indexOf(place)).awaitReady();
-                        if (lag(place) == Lag.STALLED) {
-                            stalled.put(database(place), Files.readAllBytes(database(place)));
-                        }
-                    }
-                    addRoot();
-                    sendRequests(clients, isKilled);
-                } finally {
-                    programs.forEach(LoggedProcess::close);
-                    isKilled.set(true);
+            ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
+            try {
+                for (MemberUrls place : places) {
+                    programs.add(etcd(place, killed,
+                            lag(place) == Lag.USUAL
+                                    ? List.of()
+                                    : List.of("--backend-batch-interval=1h")));
                 }
+                for (MemberUrls place : places) {
+                    programs.get(places.indexOf(place)).awaitReady();
+                    if (lag(place) == Lag.STALLED) {
+                        stalled.put(database(place), Files.readAllBytes(database(place)));
+                    }
+                }
+                addRoot();
+                sendRequests(clients, isKilled);
+            } finally {
+                programs.forEach(LoggedProcess::close);
+                isKilled.set(true);
+                clients.shutdown();
             }
+            assertThat(clients.awaitTermination(10, TimeUnit.MINUTES)).isTrue();
             for (var database : stalled.entrySet()) {
                 Files.write(database.getKey(), database.getValue());
             }
         }
 
         private void addRoot() {
-            try (Client client = new Client(clientPort(places.getFirst()))) {
+            try (Client client = new Client(clientPort(places.get(0)))) {
                 var ignored = List.of(
                         client.auth().userAdd(AuthUserAddRequest.newBuilder().setName(Client.ROOT)
                                 .setPassword(Client.ROOT).build()),

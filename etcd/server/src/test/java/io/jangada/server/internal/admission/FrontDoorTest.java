@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.admission;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -83,7 +84,7 @@ class FrontDoorTest {
     void handlerGetsTheCallerAsAnArgument() throws IOException {
         call(KVGrpc.getPutMethod());
 
-        assertThat(RequestContext.of(served.getFirst()).caller()).isEqualTo(USER);
+        assertThat(RequestContext.of(served.get(0)).caller()).isEqualTo(USER);
     }
 
     @Test
@@ -146,7 +147,7 @@ class FrontDoorTest {
         restrictions.setStandby(STANDBY);
         call(KVGrpc.getPutMethod());
 
-        served.getFirst().onError(EtcdError.NOT_CAPABLE.exception());
+        served.get(0).onError(EtcdError.NOT_CAPABLE.exception());
 
         assertThat(ends)
                 .containsExactly("Put jangada: this cluster is a standby, and refuses writes");
@@ -157,7 +158,7 @@ class FrontDoorTest {
         call(WatchGrpc.getWatchMethod());
         assertThat(restrictions.streams().all()).hasSize(1);
 
-        channels.getFirst().shutdownNow();
+        channels.get(0).shutdownNow();
 
         assertThat(restrictions.streams().all()).isEmpty();
     }
@@ -249,6 +250,6 @@ class FrontDoorTest {
                                 .addMethod(method, handler).build()))
                 .build().start());
         channels.add(InProcessChannelBuilder.forName(name).directExecutor().build());
-        return channels.getLast();
+        return lastOf(channels);
     }
 }

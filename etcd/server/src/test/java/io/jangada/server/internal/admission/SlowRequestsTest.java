@@ -64,7 +64,7 @@ class SlowRequestsTest {
                     calls.add(call);
                     return new ServerCall.Listener<>() {};
                 });
-        WeakReference<RangeResponse> answer = answer(listener, calls.getFirst());
+        WeakReference<RangeResponse> answer = answer(listener, calls.get(0));
         try {
             System.gc();
             assertThat(answer.get()).isNull();

@@ -76,7 +76,7 @@ class AssembledMemberTest {
                 arguments -> listener.complete((NetworkListener) arguments[0])));
         starting.complete(member(config, before(Platform.class, real, "warmUp", arguments -> {
             AssembledMember member = starting.join();
-            listener.join().removedBy(member.host().network().stats().getFirst().id());
+            listener.join().removedBy(member.host().network().stats().get(0).id());
             member.ready().exceptionally(removed -> null).join();
             then.accept(member);
         })));

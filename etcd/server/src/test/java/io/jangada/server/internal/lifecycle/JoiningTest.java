@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,7 +56,7 @@ class JoiningTest {
     private Path folder;
 
     private static String freeUrl() throws Exception {
-        return "http://127.0.0.1:" + FreePorts.reserve(1).getFirst();
+        return "http://127.0.0.1:" + FreePorts.reserve(1).get(0);
     }
 
     private ServerConfig.Builder config(String name, String peerUrl) throws Exception {
@@ -154,21 +155,21 @@ class JoiningTest {
         ByteString key = ByteString.copyFromUtf8("k");
         List<EtcdServer> others = new ArrayList<>();
         try {
-            try (OneMember one = OneMember.start(config("one", urls.getFirst()).build())) {
+            try (OneMember one = OneMember.start(config("one", urls.get(0)).build())) {
                 for (int i = 1; i < urls.size(); i++) {
                     var ignored = ClusterGrpc.newBlockingStub(one.channel()).memberAdd(
                             MemberAddRequest.newBuilder().addPeerURLs(urls.get(i)).build());
                     String name = "m" + i;
                     others.add(EtcdServer.start(joining(config(name, urls.get(i)),
-                            "one=" + urls.getFirst() + "," + name + "=" + urls.get(i))));
-                    others.getLast().ready().get();
+                            "one=" + urls.get(0) + "," + name + "=" + urls.get(i))));
+                    lastOf(others).ready().get();
                 }
-                awaitVotes(others.getLast(), urls.size());
+                awaitVotes(lastOf(others), urls.size());
                 var ignored = KVGrpc.newBlockingStub(one.channel())
                         .put(PutRequest.newBuilder().setKey(key).setValue(key).build());
             }
             Files.move(folder.resolve("one"), folder.resolve("lost"));
-            ServerConfig config = config("one", urls.getFirst()).build();
+            ServerConfig config = config("one", urls.get(0)).build();
             try (EtcdServer alone = EtcdServer.start(config)) {
                 assertThatThrownBy(() -> alone.stopped().get())
                         .hasCauseInstanceOf(RebuildNeededException.class)
@@ -260,7 +261,7 @@ class JoiningTest {
             try (EtcdServer learner = EtcdServer.start(joining(config("two", second),
                     "one=" + first + ",two=" + second))) {
                 ManagedChannel channel = NettyChannelBuilder
-                        .forAddress("127.0.0.1", learner.clientAddresses().getFirst().getPort())
+                        .forAddress("127.0.0.1", learner.clientAddresses().get(0).getPort())
                         .usePlaintext().build();
                 PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"))
                         .build();
@@ -304,9 +305,9 @@ class JoiningTest {
         try {
             for (String url : urls) {
                 peers.add(OneMember.start(config("m" + peers.size(), url)
-                        .initialAdvertisePeerUrls(urls.getFirst()).build()));
+                        .initialAdvertisePeerUrls(urls.get(0)).build()));
             }
-            long listed = ClusterGrpc.newBlockingStub(peers.getFirst().channel())
+            long listed = ClusterGrpc.newBlockingStub(peers.get(0).channel())
                     .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(own).build()).getMember()
                     .getID();
             String two = "new=" + own + ",m0=" + urls.get(0) + ",m1=" + urls.get(1);

@@ -48,7 +48,7 @@ class SchedulerTest {
     @Test
     void finishedWriteDoesNotShrinkAgain() {
         Ticket ticket = ask("a/1", Lane.SMALL_WRITES, 1_000);
-        turns.getFirst().proposed(100);
+        turns.get(0).proposed(100);
         endAll();
 
         ticket.shrinkWrites();
@@ -134,7 +134,7 @@ class SchedulerTest {
     @Test
     void theNextRequestComesInWhileAWriteIsInFlight() {
         Ticket write = ask("a/1", Lane.LARGE_REQUESTS, MIB);
-        turns.getFirst().arrived();
+        turns.get(0).arrived();
         ask("a/1", Lane.LARGE_REQUESTS, MIB);
         assertThat(served).hasSize(1);
 
@@ -219,7 +219,7 @@ class SchedulerTest {
     @Test
     void uploadThatTricklesLosesItsTurnButOneThatHasArrivedKeepsIt() {
         ask("arrived/1", Lane.LARGE_REQUESTS, 3 * MIB);
-        turns.getFirst().arrived();
+        turns.get(0).arrived();
         Ticket trickling = ask("trickling/1", Lane.LARGE_REQUESTS, MIB);
         ask("b/1", Lane.LARGE_REQUESTS, MIB);
         pass(Scheduler.BLOCKING_TICKS_MAX, () -> trickling.received(1));
@@ -394,7 +394,7 @@ class SchedulerTest {
 
     private void endAll() {
         while (!turns.isEmpty()) {
-            turns.removeFirst().end();
+            turns.remove(0).end();
         }
     }
 

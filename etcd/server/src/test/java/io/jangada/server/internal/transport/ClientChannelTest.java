@@ -60,7 +60,7 @@ class ClientChannelTest {
         all.forEach(EmbeddedChannel::runPendingTasks);
 
         assertThat(all).filteredOn(EmbeddedChannel::isOpen).hasSizeLessThan(400)
-                .contains(all.getFirst());
+                .contains(all.get(0));
         all.forEach(EmbeddedChannel::finishAndReleaseAll);
         assertThat(scheduler.clients()).allMatch(one -> one.heldBytes() == 0);
     }

@@ -181,7 +181,7 @@ public sealed interface PeerMessage {
                         "malformed data: expected the addresses of one member, but got those of "
                                 + members.size() + " members");
             }
-            return members.getFirst().addresses();
+            return members.get(0).addresses();
         }
     }
 

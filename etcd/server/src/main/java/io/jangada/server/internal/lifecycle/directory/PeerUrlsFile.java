@@ -56,8 +56,8 @@ public final class PeerUrlsFile {
                 + " members have the scheme of this member's --listen-peer-urls, delete both files."
                 + " Otherwise copy them from another member"));
         List<String> lines = text.lines().toList();
-        if (!lines.getFirst().equals(FORMAT)) {
-            throw new StartException(file.path() + " has format \"" + lines.getFirst()
+        if (!lines.get(0).equals(FORMAT)) {
+            throw new StartException(file.path() + " has format \"" + lines.get(0)
                     + "\", but this program reads \"" + FORMAT
                     + "\": start the version that wrote it");
         }

@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle.ports;
 
+import static io.jangada.raft.internal.Sequences.backwards;
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.grpc.ServerStreamTracer;
 import io.jangada.network.HostPort;
 import io.jangada.network.tls.TlsContexts;
@@ -86,7 +89,7 @@ public final class ClientPorts implements AutoCloseable {
                         + BindReason.of(busy), busy);
             }
             listening.add(at);
-            if (servers.getLast().address() instanceof InetSocketAddress bound) {
+            if (lastOf(servers).address() instanceof InetSocketAddress bound) {
                 clientAddresses
                         .add(new InetSocketAddress(url.hostPort().host(), bound.getPort()));
             }
@@ -100,7 +103,7 @@ public final class ClientPorts implements AutoCloseable {
 
     /** Serves {@code connection} as if the first gRPC port had accepted it. The ports need not be open. On the connection's loop. */
     public void accept(Channel connection) {
-        negotiator(config.listenClientUrls().getFirst()).accept(connection, config, metrics);
+        negotiator(config.listenClientUrls().get(0)).accept(connection, config, metrics);
     }
 
     /** Logs where clients can connect, and whether the limit on open files reduces their connections. */
@@ -206,8 +209,8 @@ public final class ClientPorts implements AutoCloseable {
     @Override
     public void close() {
         site.close();
-        listeners.reversed().forEach(HttpListener::close);
-        servers.reversed().forEach(HttpListener::close);
+        backwards(listeners).forEach(HttpListener::close);
+        backwards(servers).forEach(HttpListener::close);
         connections.cutOff();
         listening.forEach(Listening::forget);
     }

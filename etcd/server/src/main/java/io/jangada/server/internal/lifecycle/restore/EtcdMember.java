@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle.restore;
 
+import static io.jangada.raft.internal.Arithmetic.clamp;
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.api.membership.Member;
 import io.jangada.mvcc.HistoryImport;
 import io.jangada.mvcc.MvccStore;
@@ -177,7 +180,7 @@ final class EtcdMember implements AutoCloseable {
     }
 
     private long lastTerm() {
-        return entries.isEmpty() ? cluster.applied().term() : entries.getLast().term();
+        return entries.isEmpty() ? cluster.applied().term() : lastOf(entries).term();
     }
 
     /** The voters at the end of etcd's log. */
@@ -257,7 +260,7 @@ final class EtcdMember implements AutoCloseable {
     static HardState hardState(AppliedState at, EtcdLog log) {
         long term = Math.max(log.term(), at.last().term());
         return new HardState(term, log.term() == term ? log.vote() : 0,
-                Math.clamp(shifted(log.commit()), at.index(), at.index() + log.entries().size()));
+                clamp(shifted(log.commit()), at.index(), at.index() + log.entries().size()));
     }
 
     @Override

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle.restore;
 
+import static io.jangada.raft.internal.Sequences.backwards;
+
 import io.jangada.mvcc.CompactedException;
 import io.jangada.mvcc.FutureRevisionException;
 import io.jangada.mvcc.KvHash;
@@ -47,7 +49,7 @@ public final class SnapshotHashing {
         try (Stream<Path> all = Files.walk(directory)) {
             paths = all.toList();
         }
-        for (Path path : paths.reversed()) {
+        for (Path path : backwards(paths)) {
             Files.deleteIfExists(path);
         }
     }

@@ -34,7 +34,7 @@ record LoadFacts(List<Load.OfLane> slowLanes, List<Lane> refusingLanes, boolean 
                     name + " refused requests in the last minute: " + String.join("; ", causes),
                     "Find the client with jangada top --sort=refused. " + (refusingLanes.isEmpty()
                             ? "Throttle that client, or raise the rate limit."
-                            : remedy(refusingLanes.getFirst())));
+                            : remedy(refusingLanes.get(0))));
             found.add(mostRefused.map(client -> refused.withClient("most refusals went to", client))
                     .orElse(refused));
         }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.services.space;
 
+import static io.jangada.raft.internal.Sequences.removeLast;
+
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.SpaceUse;
 import io.jangada.api.internal.SpaceUseOrBuilder;
@@ -44,7 +46,7 @@ final class Ranking {
                             .build());
         }
         if (largest.size() > ROWS_MAX) {
-            addTo(rest, largest.removeLast());
+            addTo(rest, removeLast(largest));
         }
         open.clear();
     }

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.services.writes;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
+
 import io.jangada.api.etcd.Compare;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.PutRequest;
@@ -168,7 +170,7 @@ public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted
                     return false;
                 }
                 rest = page.hasMore()
-                        ? RangeReader.after(rest, page.keyValues().getLast().key())
+                        ? RangeReader.after(rest, lastOf(page.keyValues()).key())
                         : rest;
             } while (page.hasMore());
         }

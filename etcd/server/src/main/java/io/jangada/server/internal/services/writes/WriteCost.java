@@ -1,6 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.services.writes;
 
+import static io.jangada.raft.internal.Arithmetic.ceilDiv;
+import static io.jangada.raft.internal.Arithmetic.clamp;
+
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
@@ -108,7 +111,7 @@ public record WriteCost(long rows, long scannedRows, long responseBytes) {
                 : LANE_ROWS;
         long work = Math.max(rows, requestBytes / REQUEST_BYTES_PER_ROW);
         return Math.max(Math.max(requestBytes, amountInFlight(requestBytes, capacity)),
-                Math.ceilDiv(capacity * Math.clamp(work, OPERATION_ROWS, laneRows), laneRows));
+                ceilDiv(capacity * clamp(work, OPERATION_ROWS, laneRows), laneRows));
     }
 
     /** The write's part of its lane afterwards. A write may be lost on its way to the leader, so the largest ones count only half. */
@@ -120,7 +123,7 @@ public record WriteCost(long rows, long scannedRows, long responseBytes) {
         long heldRows = rows >= LANE_ROWS ? rows : scannedRows; // Counts, older revisions and nested operations can be as slow as a scan.
         long forScans = Math.min(capacity / 2, capacity * heldRows / SCANNED_ROWS_MAX);
         return Math.max(Math.max(bytesMin, forScans),
-                Math.clamp(capacity / 2, requestBytes / 2, requestBytes));
+                clamp(capacity / 2, requestBytes / 2, requestBytes));
     }
 
 }

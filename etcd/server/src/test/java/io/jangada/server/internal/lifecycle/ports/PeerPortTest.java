@@ -31,7 +31,7 @@ class PeerPortTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        port = FreePorts.reserve(1).getFirst();
+        port = FreePorts.reserve(1).get(0);
         member = OneMember.start(
                 OneMember.config(folder).listenPeerUrls("http://127.0.0.1:" + port).build());
     }
@@ -57,7 +57,7 @@ class PeerPortTest {
 
     @Test
     void listsTheMembersWithoutEmptyFields() throws IOException {
-        String url = "http://127.0.0.1:" + FreePorts.reserve(1).getFirst();
+        String url = "http://127.0.0.1:" + FreePorts.reserve(1).get(0);
         var added = ClusterGrpc.newBlockingStub(member.channel()).memberAdd(
                 MemberAddRequest.newBuilder().addPeerURLs(url).setIsLearner(true).build());
         long own = added.getHeader().getMemberId();

@@ -261,7 +261,7 @@ class PeerSchemesTest {
                 .listenPeerUrls(url(listens, 1) + (listens == 'b' ? ",https://127.0.0.1:2382" : ""))
                 .initialAdvertisePeerUrls(url(listens, 1))
                 .initialCluster(list(initialCluster).entrySet().stream()
-                        .map(one -> "m" + one.getKey() + "=" + one.getValue().getFirst())
+                        .map(one -> "m" + one.getKey() + "=" + one.getValue().get(0))
                         .collect(Collectors.joining(",")))
                 .tls(new TlsConfig(new TlsSide.Plain(),
                         new TlsSide.SelfMade(Duration.ofDays(1), TlsOptions.DEFAULT),

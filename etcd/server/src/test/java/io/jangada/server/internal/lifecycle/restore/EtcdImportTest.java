@@ -190,7 +190,7 @@ class EtcdImportTest {
             for (EtcdServer server : servers) {
                 server.ready().get();
                 ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1",
-                        server.clientAddresses().getFirst().getPort()).usePlaintext().build();
+                        server.clientAddresses().get(0).getPort()).usePlaintext().build();
                 hashes.add(MaintenanceGrpc.newBlockingStub(channel)
                         .hashKV(HashKVRequest.newBuilder().setRevision(8).build()).getHash());
                 assertThat(ClusterGrpc.newBlockingStub(channel)

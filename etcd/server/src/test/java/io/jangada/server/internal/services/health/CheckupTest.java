@@ -38,7 +38,8 @@ class CheckupTest {
         loops.runFor(Duration.ofMillis(1));
         readings.removeFirst().run();
         loops.runFor(Duration.ofMillis(1));
-        return report.resultNow();
+        assertThat(report).isDone();
+        return report.join();
     }
 
     private void fillQuota() {

@@ -35,7 +35,7 @@ class FactsTest {
     }
 
     private String advice() {
-        return member.facts().judge().findings().getFirst().advice();
+        return member.facts().judge().findings().get(0).advice();
     }
 
     @Test

@@ -150,7 +150,7 @@ class LoadHistoryTest {
             after(1_000);
         }
 
-        assertThat(logged).extracting(line -> line.getArguments().getFirst()).containsExactly(1L,
+        assertThat(logged).extracting(line -> line.getArguments().get(0)).containsExactly(1L,
                 10L, 4L);
         assertThat(logged.element().getArguments()).contains("long_reads", "user \"ann\"");
     }

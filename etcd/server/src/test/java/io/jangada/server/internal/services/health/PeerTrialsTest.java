@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.services.health;
 
+import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.VirtualEventLoops;
@@ -23,7 +24,7 @@ class PeerTrialsTest {
         throw new AssertionError(failure);
     }), () -> links, peer -> {
         begun.add(new CompletableFuture<>());
-        return begun.getLast();
+        return lastOf(begun);
     });
 
     @Test
@@ -48,7 +49,7 @@ class PeerTrialsTest {
         end("refused");
 
         assertThat(round).isDone();
-        assertThat(trials.failure(FIRST) + trials.failure(links.getFirst())).isEmpty();
+        assertThat(trials.failure(FIRST) + trials.failure(links.get(0))).isEmpty();
     }
 
     @Test
@@ -73,7 +74,7 @@ class PeerTrialsTest {
     }
 
     private void end(String failure) {
-        begun.getLast().complete(Optional.of(failure).filter(text -> !text.isEmpty()));
+        lastOf(begun).complete(Optional.of(failure).filter(text -> !text.isEmpty()));
         loops.runFor(Duration.ofMillis(1));
     }
 }

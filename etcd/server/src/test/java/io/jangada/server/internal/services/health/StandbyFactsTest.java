@@ -38,7 +38,7 @@ class StandbyFactsTest {
                 .addMessageType(SourceMembers.getDescriptor().toProto().toBuilder().removeField(2))
                 .build();
         var type = FileDescriptor.buildFrom(earlier, new FileDescriptor[0]).getMessageTypes()
-                .getFirst();
+                .get(0);
 
         assertThat(DynamicMessage.parseFrom(type, sent.toByteString()).toByteString())
                 .isEqualTo(sent.toByteString());

@@ -102,7 +102,7 @@ class RecentClientsTest {
         }
         request("back", 7, 0);
 
-        assertThat(clients.top(ClientOrder.IN).clients().getFirst())
+        assertThat(clients.top(ClientOrder.IN).clients().get(0))
                 .isEqualTo(new TopClients.Row("user", "back", 0, 1, 7, 0, 0, 0, 0, 0));
     }
 

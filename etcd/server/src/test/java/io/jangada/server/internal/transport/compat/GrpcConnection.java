@@ -68,7 +68,7 @@ final class GrpcConnection implements AutoCloseable {
                 .bossEventLoopGroup(loop).workerEventLoopGroup(loop)
                 .channelType(NioServerSocketChannel.class).directExecutor()
                 .protocolNegotiator(new Negotiator()).addService(service).build().start();
-        ManagedChannel client = NettyChannelBuilder.forAddress(server.getListenSockets().getFirst())
+        ManagedChannel client = NettyChannelBuilder.forAddress(server.getListenSockets().get(0))
                 .eventLoopGroup(loop).channelType(NioSocketChannel.class).directExecutor()
                 .usePlaintext().build();
         shutDown = () -> {
