@@ -929,6 +929,13 @@
         <module>integrations</module>
       </modules>
     </profile>
+    <!-- It downloads a second version of each library. -->
+    <profile>
+      <id>oldest</id>
+      <modules>
+        <module>verification/oldest</module>
+      </modules>
+    </profile>
     <!-- Its browser driver has 200 MB. -->
     <profile>
       <id>browser</id>

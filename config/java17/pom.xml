@@ -15,8 +15,6 @@
     <release.skip>true</release.skip>
     <!-- The step runs in Maven's JVM. -->
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- With the verifier, which other tests skip. -->
-    <test.jvm>-ea</test.jvm>
     <java17.classes>none</java17.classes>
     <java17.tests>none</java17.tests>
   </properties>

@@ -257,13 +257,10 @@ class EtcdServerTest {
     }
 
     private static HttpResponse<String> http(EtcdServer server, String path) throws Exception {
-        try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .build()) {
-            int port = server.clientAddresses().get(0).getPort();
-            return client.send(
-                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
-                    HttpResponse.BodyHandlers.ofString());
-        }
+        int port = server.clientAddresses().get(0).getPort();
+        return HttpClients.sendLast(
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build());
     }
 
     private static ByteString utf8(String text) {

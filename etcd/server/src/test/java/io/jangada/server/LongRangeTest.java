@@ -30,7 +30,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -397,9 +396,7 @@ class LongRangeTest {
 
     private static String http(HttpRequest.Builder request)
             throws IOException, InterruptedException {
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
-        }
+        return HttpClients.sendLast(HttpClient.newHttpClient(), request.build()).body();
     }
 
     private long sentBytes() throws IOException, InterruptedException {

@@ -56,7 +56,7 @@ public final class OneMember implements AutoCloseable {
     /** The state of {@code server}, for the message of a failed test. */
     public static String describe(EtcdServer server) {
         return server.member().map(member -> member.config().name() + " " + member.status())
-                .orElse("no member") + " ready=" + server.ready().state() + " "
+                .orElse("no member") + " ready=" + server.ready() + " "
                 + server.stopped().handle((ignored, failure) -> "stopped, failure=" + failure)
                         .getNow("running");
     }

@@ -75,7 +75,7 @@ class ReadyTest {
 
     @AfterEach
     void close() {
-        http.close();
+        HttpClients.shutDown(http);
         members.close();
     }
 

@@ -202,7 +202,7 @@ class ReleasedDataTest {
         @Override
         public void close() {
             servers.forEach(EtcdServer::close);
-            wires.close();
+            wires.shutdown();
         }
     }
 }

@@ -14,12 +14,14 @@ import java.util.concurrent.Callable;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Converts what the real javac writes. */
 @Tag("slow")
+@EnabledForJreRange(minVersion = 21, disabledReason = "needs the javac of JDK 21 or later")
 class Java17Test {
     private static final String SWITCHES = """
             sealed interface Shape {
