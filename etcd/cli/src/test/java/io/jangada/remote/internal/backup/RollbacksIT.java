@@ -18,6 +18,7 @@ import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -245,6 +246,55 @@ class RollbacksIT extends BackupScenario {
                 return site.linesWith("saved a snapshot") >= 5;
             });
             assertThat(site.settle(member).getChain()).isOne();
+        }
+    }
+
+    /* The first drill's chain is a true past of production. It may even have a write that production's chain lacks. */
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false", "true, true"})
+    void runningSourceKeepsItsChainAfterDrills(boolean isAhead, boolean hasSecondDrill)
+            throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            putMany(2);
+            source.restart();
+            source.restart();
+            backUp(route);
+            SourceState saved = isAhead ? source.put("not backed up") : source.state();
+            Path snapshot = member.backUp();
+            ModelledSource.Disk production = source.copyDisk();
+            source.restore(snapshot, saved, 0);
+            route.showRun(2);
+            source.restart();
+            assertThat(backUp(route).getChain()).isEqualTo(2);
+            if (hasSecondDrill) {
+                source.restore(snapshot, saved, 0);
+                source.put("drill");
+                route.showRun(3);
+                assertThat(backUp(route).getChain()).isEqualTo(3);
+            }
+            source.startOn(production);
+            route.showRun(1);
+            source.put("production");
+
+            assertThat(backUp(route).getChain()).isOne();
+        }
+    }
+
+    /* Behind a balancer, a member's run outlasts the rollback of its VM. */
+    @Test
+    void revertedSourceKeepsItsNewChain() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            ModelledSource.Disk older = source.copyDisk();
+            putMany(20);
+            backUp(route);
+            source.startOn(older);
+            for (int run : List.of(2, 1, 2, 1)) {
+                source.restart();
+                route.showRun(run);
+                source.put("again");
+
+                assertThat(backUp(route).getChain()).isEqualTo(2);
+            }
         }
     }
 

@@ -210,7 +210,7 @@ public final class OneMember implements AutoCloseable {
         MoreFiles.deleteRecursively(data, RecursiveDeleteOption.ALLOW_INSECURE);
     }
 
-    Path backUp() throws IOException {
+    public Path backUp() throws IOException {
         Path file = Files.createTempFile(folder, "backup", "");
         try (OutputStream out = Files.newOutputStream(file)) {
             for (Iterator<SnapshotResponse> parts = MaintenanceGrpc.newBlockingStub(asRoot())

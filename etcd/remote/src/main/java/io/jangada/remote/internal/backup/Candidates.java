@@ -30,7 +30,7 @@ record Candidates(List<Chain> chains, Side source) {
         Optional<Chain> newest = Optional.empty();
         for (Chain chain : chains.reversed()) {
             if (isOpen(chain)) {
-                if (hasRun(chain) || (!hasDivergedFromRun(chain)
+                if (hasRun(chain) || (!isOfADrill(chain)
                         && Kinship.mayBeRollback(end(chain), Identities.present(source)))) {
                     return Optional.of(chain);
                 }
@@ -43,8 +43,8 @@ record Candidates(List<Chain> chains, Side source) {
     /** The newest chain before {@code first} whose content the source has, although there is a {@code doubt} about the first one. */
     Optional<Chain> fallback(Chain first, Doubt doubt, HistoryProof proof) throws IOException {
         for (Chain chain : chains.subList(0, chains.indexOf(first)).reversed()) {
-            if (isOpen(chain) && chain.hasIntactEnd() && mayReturnTo(chain, doubt)
-                    && proof.doubtToAppend(chain).isEmpty()) {
+            if (isOpen(chain) && chain.hasIntactEnd() && (hasRun(chain) || !isOfADrill(chain))
+                    && mayReturnTo(chain, doubt) && proof.doubtToAppend(chain).isEmpty()) {
                 return Optional.of(chain);
             }
         }
@@ -52,14 +52,23 @@ record Candidates(List<Chain> chains, Side source) {
     }
 
     /* An idle drill's chain is a true past of production. But production has kept running beside it, and must keep its own chain. */
-    private boolean hasDivergedFromRun(Chain chain) throws IOException {
+    private boolean isOfADrill(Chain chain) throws IOException {
         for (Chain earlier : chains) {
-            if (earlier.number() <= end(chain).getDivergedChain() && hasRun(earlier)
-                    && end(chain).getRevision() <= end(earlier).getRevision()) {
+            boolean hasKeptRunning = hasRun(earlier)
+                    && source.revision() >= end(earlier).getRevision();
+            if (earlier.number() <= end(chain).getDivergedChain() && hasKeptRunning
+                    && isBehind(end(chain), end(earlier))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /* Production's own later chains inherit the mark of a drill's divergence. So only the revision and the log count here. */
+    private static boolean isBehind(BackupHeader later, BackupHeader earlier) {
+        return later.getRevision() <= earlier.getRevision()
+                || Kinship.of(earlier,
+                        later.toBuilder().clearDivergedChain().build()) == Kinship.SAME_ADDRESS;
     }
 
     private boolean hasRun(Chain chain) throws IOException {
