@@ -26,8 +26,10 @@ public final class NoRoom {
 
     /** The texts in the user's language. They are only loaded for the first unknown text. */
     private static final class Translated {
-        private static final List<String> TEXTS = Stream.of(ENOSPC, quotaExceeded())
-                .map(SystemTexts::of).flatMap(Optional::stream).toList();
+        private static final List<String> TEXTS = Stream
+                .of(SystemTexts.of(ENOSPC).or(SystemTexts::ofFullDevice),
+                        SystemTexts.of(quotaExceeded()))
+                .flatMap(Optional::stream).toList();
 
         private static int quotaExceeded() {
             return System.getProperty("os.name", "").startsWith("Linux") ? EDQUOT : EDQUOT_OF_BSD;

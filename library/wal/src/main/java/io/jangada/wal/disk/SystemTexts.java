@@ -2,16 +2,20 @@
 package io.jangada.wal.disk;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
  * The system's text for an error number, in the language that the JDK uses for it. No exception of
  * the JDK has the number itself. This asks the C library through java.lang.foreign, which is a
- * preview in Java 21, but accessible by reflection. Pure functions.
+ * preview in Java 21, but accessible by reflection. Java 17 lacks it. Thread-safe.
  */
 final class SystemTexts {
     private static final String FOREIGN = "java.lang.foreign.";
@@ -27,6 +31,21 @@ final class SystemTexts {
         try {
             return Optional.of(strerror(number));
         } catch (Throwable unknown) { // The caller can work without the text, whatever the failure.
+            return Optional.empty();
+        }
+    }
+
+    /** The text of ENOSPC, with which each write to /dev/full fails (full(4)); empty without that device. */
+    static Optional<String> ofFullDevice() {
+        try (FileChannel device = FileChannel.open(Path.of("/dev/full"),
+                StandardOpenOption.WRITE)) {
+            try {
+                device.write(ByteBuffer.allocate(1));
+                return Optional.empty();
+            } catch (IOException full) {
+                return Optional.ofNullable(full.getMessage());
+            }
+        } catch (IOException missing) {
             return Optional.empty();
         }
     }
