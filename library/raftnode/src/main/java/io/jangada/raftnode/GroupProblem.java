@@ -23,7 +23,10 @@ public interface GroupProblem {
     String DISK_FULL = "disk-full";
     /** This member lacks the free space to restart, to save, or to take its leader's snapshot. The explanation has the bytes that it needs. */
     String DISK_LOW = "disk-low";
-    /** A {@link DirectoryState} has failed to save, so the log grows. Or its last save is unusable, so the member could not restart. */
+    /**
+     * The state machine has failed to write a snapshot, so the log grows, or another member waits. Or the last save of a
+     * {@link DirectoryState} is unusable, so the member could not restart.
+     */
     String SAVE_FAILED = "save-failed";
     /** This host's log waits for its disk. */
     String DISK_HANGS = "disk-hangs";

@@ -200,7 +200,7 @@ public final class RunningNode<R> {
         snapshots = new Snapshots(group, loop, effects, host.sharedSnapshots, sets, working,
                 guarded.isPersistent(), applier, peers, agreement, bindings);
         membership = new MembershipCalls(group, loop, effects, host.peers, host.questions,
-                reads::readIndex);
+                reads::readIndex, snapshots::obstacleToSending);
         leadership = new Leadership(group, loop, effects, sleep);
         sessions = new SessionProposals<>(group, proposals, setup, host.introductions.clocks(),
                 host.bursts);

@@ -53,18 +53,22 @@ public final class MembershipCalls implements GroupPart {
     private final Peers peers;
     private final Questions questions;
     private final Supplier<CompletableFuture<ReadResult>> readIndex;
+    /** Why this member cannot send a snapshot now. */
+    private final Supplier<Optional<String>> snapshotObstacle;
     private final List<OpenCall> open = new ArrayList<>();
     /** The result of the last call that has begun to change the voters. */
     private @Nullable CompletableFuture<ChangeResult> voterChange;
 
     public MembershipCalls(Group group, Inbox inbox, Consumer<GroupEffect> effects, Peers peers,
-            Questions questions, Supplier<CompletableFuture<ReadResult>> readIndex) {
+            Questions questions, Supplier<CompletableFuture<ReadResult>> readIndex,
+            Supplier<Optional<String>> snapshotObstacle) {
         this.group = group;
         this.inbox = inbox;
         this.effects = effects;
         this.peers = peers;
         this.questions = questions;
         this.readIndex = readIndex;
+        this.snapshotObstacle = snapshotObstacle;
     }
 
     /** Begins a call of this member's application. */
@@ -125,7 +129,8 @@ public final class MembershipCalls implements GroupPart {
 
     private MembershipStep caughtUp(long id, Duration within, String place) {
         return new MembershipSteps.CaughtUp(id, group.config().electionTimeoutTicks(),
-                group.ticksIn(within.toNanos()), "within " + within.toMillis() + " ms" + place);
+                group.ticksIn(within.toNanos()), "within " + within.toMillis() + " ms" + place,
+                snapshotObstacle);
     }
 
     /** A step that gives the member an election timeout to catch up. */

@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -149,12 +150,16 @@ final class MembershipSteps {
         private final long id;
         private final CatchUpRounds rounds;
         private final String attempt;
+        private final Supplier<Optional<String>> snapshotObstacle;
         private final long patienceTicks;
         private long lastTick = -1;
+        private boolean wasHeard;
 
         /** @param attempt the time and the place, in words */
-        CaughtUp(long id, long roundTicksMax, long patienceTicks, String attempt) {
+        CaughtUp(long id, long roundTicksMax, long patienceTicks, String attempt,
+                Supplier<Optional<String>> snapshotObstacle) {
             this.attempt = attempt;
+            this.snapshotObstacle = snapshotObstacle;
             this.id = id;
             rounds = new CatchUpRounds(id, roundTicksMax);
             this.patienceTicks = patienceTicks;
@@ -173,6 +178,7 @@ final class MembershipSteps {
             if (lastTick < 0) {
                 lastTick = view.nowTick() + patienceTicks;
             }
+            wasHeard |= view.health().isHeard(id, view.core());
             if (rounds.advance(view) && view.isActive(id)) {
                 return NEXT;
             }
@@ -182,9 +188,15 @@ final class MembershipSteps {
                             + Long.toHexString(id) + " did not catch up to index "
                             + rounds.roundIndex()
                             + " " + attempt
-                            + "; it stays a learner. Check that the member is running and reachable");
+                            + "; it stays a learner. " + advice(view));
         }
 
+        private String advice(MembershipView view) {
+            return snapshotObstacle.get()
+                    .filter(ignored -> wasHeard && view.match(id) <= 0)
+                    .map(obstacle -> "The leader cannot send it a snapshot: " + obstacle)
+                    .orElse("Check that the member is running and reachable");
+        }
     }
 
     /**

@@ -4,7 +4,7 @@ package io.jangada.raftnode.snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A state's save has returned before its files were complete, or looks as if it had. The message names the remedy. */
+/** A state's save has returned files that are incomplete or unusable, or look so. The message names the remedy. */
 final class BadSaveException extends IOException {
     private static final long serialVersionUID = 1;
     private static final String REMEDY = "make save() wait for that thread, or implement DirectoryState.saveAsync";
@@ -27,13 +27,23 @@ final class BadSaveException extends IOException {
                         + REMEDY);
     }
 
+    static BadSaveException readOnly(Path file) {
+        return new BadSaveException("DirectoryState.save wrote the read-only file or directory \""
+                + printable(file)
+                + "\". The host needs write permission to fsync and delete a save: make it writable, or save a copy instead of a hard link");
+    }
+
+    private static String printable(Path file) {
+        return file.toString().replaceAll("\\p{Cc}", "?");
+    }
+
     static BadSaveException lateInLastSave(Path file) {
         return new BadSaveException(late(file).getMessage()
                 + ". If another program created that file, move the file away");
     }
 
     static BadSaveException late(Path file) {
-        return new BadSaveException("the file " + file.toString().replaceAll("\\p{Cc}", "?")
+        return new BadSaveException("the file " + printable(file)
                 + " was written after DirectoryState.save had finished. If another thread of your state machine writes it, "
                 + REMEDY);
     }

@@ -49,7 +49,11 @@ final class Save implements StateSnapshot {
 
     private StoredSave prepare() throws NotSavedException {
         try {
-            return saves.draft(set, at, await(saves::isClosed),
+            FileTree tree = await(saves::isClosed);
+            if (isInPlace()) {
+                call.checkWritable();
+            }
+            return saves.draft(set, at, tree,
                     isInPlace()
                             ? call.listing()
                             : StoredSave.list(saves.sets.disk, set.directory()));

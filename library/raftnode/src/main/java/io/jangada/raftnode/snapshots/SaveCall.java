@@ -136,6 +136,16 @@ final class SaveCall {
         }
     }
 
+    /** Throws if the host could not open a file for its fsync, or delete the files of a directory. Call it after {@link #await}. */
+    void checkWritable() throws BadSaveException {
+        Optional<Path> locked = listing.names().stream().map(scratch::resolve)
+                .filter(file -> Files.exists(file) && !Files.isWritable(file))
+                .findFirst();
+        if (locked.isPresent()) {
+            throw BadSaveException.readOnly(directory.relativize(locked.get()));
+        }
+    }
+
     /** Warns if a file has changed without growing since {@link #await}. That is no proof: a state may set the timestamps of its files. */
     void warnIfOverwritten() throws IOException {
         Listing now = Listing.of(directory);

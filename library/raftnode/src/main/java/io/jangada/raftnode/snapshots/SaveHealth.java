@@ -52,19 +52,12 @@ final class SaveHealth {
     private volatile boolean hangs;
     private volatile SaveSpace space = SaveSpace.NONE;
     private volatile long lastFreeBytes = Long.MAX_VALUE;
-    /** Written by the node loop, read by any thread. */
-    private volatile @Nullable Exception failure;
 
     SaveHealth(Group group, WorkingState<?> working, AppliedIndex applied) {
         this.group = group;
         this.working = working;
         this.applied = applied;
         saves = working.saves();
-    }
-
-    /** Records how the last attempt to save has ended; null stands for a success. */
-    void attempted(@Nullable Exception failed) {
-        failure = failed;
     }
 
     /** Lists the files of the last save if they may have changed, so an idle group costs nothing while space is plentiful. Blocks. */
@@ -210,10 +203,6 @@ final class SaveHealth {
                     + " the working files as the initial state of a new group");
         }
         Optional.ofNullable(flaw).ifPresent(saveFailed);
-        Optional.ofNullable(failure)
-                .map(failed -> "the state machine's state could not be saved, so the log grows until a save succeeds: "
-                        + failed.getMessage())
-                .ifPresent(saveFailed);
         if (hangs) {
             saveFailed.accept(
                     "the log cannot be compacted, because the future returned by saveAsync has not completed after "

@@ -31,6 +31,7 @@ import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.ReceivedSnapshot;
 import io.jangada.raftnode.state.SendableSnapshot;
+import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
@@ -87,6 +88,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private final SaveWatch watch;
     private final SnapshotRoom room;
     private final SaveTiming timing;
+    private final FailedAttempts failures;
     private final Meters meters = new Meters();
     private final IncomingSnapshots incoming;
     private final OutgoingSnapshots outgoing;
@@ -134,6 +136,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         this.agreement = agreement;
         this.bindings = bindings;
         saves = working == null ? null : working.saves();
+        failures = new FailedAttempts(group::nanos);
         health = working == null ? null : new SaveHealth(group, working, applied);
         watch = host.watch();
         timing = new SaveTiming(group);
@@ -347,13 +350,28 @@ public final class Snapshots implements GroupPart, SnapshotSource {
 
     /** What keeps this member from saving, restarting or taking a snapshot. Any thread. */
     public List<GroupProblem> problems() {
-        return Stream.concat(room.problem().stream(),
-                health == null ? Stream.empty() : health.problems().stream()).toList();
+        List<GroupProblem> problems = new ArrayList<>();
+        room.problem().ifPresent(problems::add);
+        if (health != null) {
+            problems.addAll(health.problems());
+        }
+        Stream.concat(failures.ofState().stream(), failures.ofCopy().stream())
+                .forEach(why -> problems
+                        .add(new MemberDetails.Problem(GroupProblem.SAVE_FAILED, why)));
+        return problems;
+    }
+
+    /** Why a member that needs a snapshot does not get one from this leader now. */
+    public Optional<String> obstacleToSending() {
+        return failures.ofState().or(failures::ofCopy)
+                .or(() -> Optional.of("its snapshot is still being written; retry later")
+                        .filter(ignored -> writing));
     }
 
     /** See {@link SaveHealth#obstacleToRecovery}. Any thread. */
     public Optional<String> obstacleToRecovery() {
-        return Optional.ofNullable(health).flatMap(SaveHealth::obstacleToRecovery);
+        return Optional.ofNullable(health)
+                .flatMap(known -> known.obstacleToRecovery().or(failures::ofState));
     }
 
     private void begin(boolean isForPeer) {
@@ -398,6 +416,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         }
         writing = false;
         fileFailed = false;
+        failures.copyWritten();
         if (!isPersistent) {
             durable(made.at(), isForPeer);
         }
@@ -407,6 +426,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         if (isPersistent) {
             writing = false;
             madeIndex = 0;
+            failures.copyFailed(failure);
             failed(failure);
         } else {
             notSaved(failure, true);
@@ -416,8 +436,8 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private void notSaved(Exception failure, boolean isForPeer) {
         writing &= !isForPeer; // Otherwise an earlier job may still write its file.
         stateFailed = true;
+        failures.stateFailed(failure);
         if (health != null) {
-            health.attempted(failure);
             timing.dueIn(RETRY_NANOS);
         }
         failed(failure);
@@ -434,9 +454,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     }
 
     private void durable(AppliedState at, boolean isForPeer) {
-        if (health != null) {
-            health.attempted(null);
-        }
+        failures.stateSaved();
         stateFailed = false;
         readFailed = false;
         madeIndex = isForPeer ? at.index() : madeIndex;
