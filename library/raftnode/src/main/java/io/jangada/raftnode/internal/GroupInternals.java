@@ -8,11 +8,13 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ReadResult;
+import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.host.NewGroups;
 import io.jangada.raftnode.host.OpenHost;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.snapshots.WorkingState;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Laziness;
 import io.jangada.raftnode.status.internal.Declaration;
@@ -142,6 +144,11 @@ public final class GroupInternals {
     /** Empty unless the group has a {@code DirectoryState}. {@code listener} follows its calls from now on. */
     public Optional<DirectoryProbe> probeDirectory(DirectoryProbe.Listener listener) {
         return node.directoryState().map(state -> state.probe(listener));
+    }
+
+    /** The same for a state machine that no group runs. */
+    public static Optional<DirectoryProbe> probeDirectory(StateMachine<?> machine) {
+        return WorkingState.in(machine).map(state -> state.probe(new DirectoryProbe.Listener() {}));
     }
 
     /** The stable log. It belongs to the node loop. */

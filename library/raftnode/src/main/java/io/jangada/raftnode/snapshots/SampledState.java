@@ -21,13 +21,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** See {@link DirectoryProbe}. */
-record SampledState(WorkingState<?> working) implements DirectoryProbe {
+record SampledState(WorkingState<?> working, Listener listener) implements DirectoryProbe {
 
     @Override
     public Optional<Sample> save(Duration within, Action meanwhile) throws IOException {
         boolean isFirst = working.isEmpty();
         Path scratch = WorkingState.newTemporary();
-        SaveCall call = OwnCode.attempt(() -> working.callSave(scratch), ignored -> {})
+        SaveCall call = OwnCode.attempt(() -> working.callSave(scratch), listener::saveEnded)
                 .orElse(null);
         if (call == null) {
             return Optional.empty();
@@ -37,9 +37,12 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
             meanwhile.run();
             call.end().get(within.toNanos(), TimeUnit.NANOSECONDS);
             FileTree tree = call.await().withChecksums(() -> false);
-            sample = new Taken(working, call, tree, hash(tree), isFirst);
+            call.checkWritable();
+            sample = new Taken(call, tree, hash(tree), isFirst);
+            listener.saveEnded(null);
             return Optional.of(sample);
         } catch (ExecutionException | CancellationException own) {
+            listener.saveEnded(own);
             return Optional.empty();
         } catch (TimeoutException unfinished) {
             call.end().cancel(false);
@@ -56,6 +59,32 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
                 call.delete();
             }
         }
+    }
+
+    @Override
+    public void load(@Nullable Sample sample) throws IOException {
+        Path scratch = WorkingState.newTemporary();
+        try {
+            working.load(sample instanceof Taken taken && !taken.isFirst()
+                    ? taken.tree().copyForLoad(scratch, working::neverChanges,
+                            Listing.of(taken.tree().state()))
+                    : FileTree.createEmpty(FileTree.REAL_DISK, scratch));
+        } finally {
+            FileSets.deleteOrLog(FileTree.REAL_DISK, scratch);
+        }
+    }
+
+    @Override
+    public void awaitSave(Duration within) {
+        working.unfinishedCall().ifPresent(call -> {
+            try {
+                call.end().get(within.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (ExecutionException | CancellationException | TimeoutException ignored) {
+                // The caller does not need the save.
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     @Override
@@ -80,7 +109,7 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
     }
 
     /** @param isFirst whether an empty directory stands for this state */
-    private record Taken(WorkingState<?> working, SaveCall call, FileTree tree,
+    private record Taken(SaveCall call, FileTree tree,
             Map<String, Integer> contents, boolean isFirst) implements Sample {
 
         @Override
@@ -100,19 +129,6 @@ record SampledState(WorkingState<?> working) implements DirectoryProbe {
             } catch (InvalidFilesException | NoSuchFileException changed) {
                 throw new IOException(Saves.explain(changed) + ". " + SaveHealth.LINK_RULE,
                         changed);
-            }
-        }
-
-        @Override
-        public void load() throws IOException {
-            Path scratch = WorkingState.newTemporary();
-            try {
-                working.load(isFirst
-                        ? FileTree.createEmpty(FileTree.REAL_DISK, scratch)
-                        : tree.copyForLoad(scratch, working::neverChanges,
-                                Listing.of(tree.state())));
-            } finally {
-                FileSets.deleteOrLog(FileTree.REAL_DISK, scratch);
             }
         }
 

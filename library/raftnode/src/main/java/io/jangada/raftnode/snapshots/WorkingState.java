@@ -43,7 +43,7 @@ public final class WorkingState<R> {
     }
 
     /** The state that {@link StateMachine#isPersistent} of {@code machine} reaches. */
-    static Optional<WorkingState<?>> in(StateMachine<?> machine) {
+    public static Optional<WorkingState<?>> in(StateMachine<?> machine) {
         List<WorkingState<?>> outer = FOUND.get();
         List<WorkingState<?>> found = new ArrayList<>();
         FOUND.set(found);
@@ -229,6 +229,6 @@ public final class WorkingState<R> {
     /** Gives the test kit access to this state, and tells {@code watcher} of each later call. */
     public DirectoryProbe probe(DirectoryProbe.Listener watcher) {
         listener = watcher;
-        return new SampledState(this);
+        return new SampledState(this, watcher);
     }
 }

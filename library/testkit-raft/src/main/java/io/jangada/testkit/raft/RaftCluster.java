@@ -310,9 +310,18 @@ public final class RaftCluster<R, S> implements AutoCloseable {
     /**
      * Ends the checks of this group's {@link io.jangada.raftnode.DirectoryState}s, for a test that counts their calls. Those checks let each
      * state save a few times. At {@link #close}, they load these saves and apply up to 128 commands again, so close your storage afterwards.
+     * They also take up to eight further states from your factory, and fail if no save has succeeded.
      */
     public void stopCheckingSaves() {
         group.stopCheckingSaves();
+    }
+
+    /**
+     * From now on, closes each state of this group that is {@link AutoCloseable} once the cluster no longer uses it. That is after a crash or
+     * a stop of its member, and at {@link #close}. A new state can then take over its locks. By default, the cluster closes no state.
+     */
+    public void closeStates() {
+        group.closeStates();
     }
 
     /** Advances the virtual time by {@code span}. */

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SaveChecks implements DirectoryProbe.Listener {
     /** The saves come after 0, 1, 2, 4 and so on up to this many commands, so a long test pays little. */
-    private static final int COMMANDS_MAX = 128;
+    static final int COMMANDS_MAX = 128;
     private static final String LOAD_RULE = ". load() must drop all old data, even for an empty directory, and save() must write the"
             + " whole state as of the time of its call";
 
-    /** @param text the result when it was returned; the object may change later */
-    private record Applied(Command command, @Nullable Object result, String text) {}
-
-    private record Saved(DirectoryProbe.Sample sample, List<Applied> later) {}
+    private record Saved(DirectoryProbe.Sample sample, List<AppliedCommand> later) {}
 
     private final RaftNode<?> node;
+    private final GroupSaves group;
     private final List<Saved> saves = new ArrayList<>();
     /** Null for another kind of state, and once the checks have stopped. */
     private @Nullable DirectoryProbe state;
@@ -40,21 +37,33 @@ final class SaveChecks implements DirectoryProbe.Listener {
     private long commandCount;
     private long dueCount;
 
-    SaveChecks(RaftNode<?> node) {
+    SaveChecks(RaftNode<?> node, GroupSaves group) {
         this.node = node;
+        this.group = group;
         state = GroupInternals.of(node).probeDirectory(this).orElse(null);
     }
 
     @Override
     public void applied(Command command, @Nullable Object result) {
+        if (state != null) {
+            group.applied(state, command, result);
+        }
         if (++commandCount <= COMMANDS_MAX && current != null) {
-            current.later().add(new Applied(command, result, ResultText.of(result)));
+            current.later().add(new AppliedCommand(command, result));
         }
     }
 
     @Override
     public void loading() {
         current = null;
+        if (state != null) {
+            group.loading(state);
+        }
+    }
+
+    @Override
+    public void saveEnded(@Nullable Throwable failure) {
+        group.attempted(failure);
     }
 
     /** Call it between two tasks of the cluster. */
@@ -63,13 +72,27 @@ final class SaveChecks implements DirectoryProbe.Listener {
             dueCount = Math.max(1, 2 * commandCount);
             run(() -> save(List.of()));
         }
+        if (group.isDue() && isServing()) {
+            run(() -> group.maybeSave(requireNonNull(state)));
+        }
+    }
+
+    /** Prepares for the time after this member has stopped. */
+    <S> NewInstances<S> successors(TestStates<?, S> states) {
+        List<DirectoryProbe.Sample> last = new ArrayList<>();
+        if (group.needsInstances() && isServing()) {
+            run(() -> requireNonNull(state).save(VirtualHosts.WAIT_MAX, () -> {})
+                    .ifPresent(last::add));
+        }
+        return new NewInstances<>(states, node.status().memberId(), state,
+                last.isEmpty() ? null : last.get(0));
     }
 
     private boolean isServing() {
         return state != null && !node.status().stopped() && node.status().applied() > 0;
     }
 
-    private Optional<Saved> save(List<Applied> meanwhile) throws IOException {
+    private Optional<Saved> save(List<AppliedCommand> meanwhile) throws IOException {
         Optional<Saved> saved = requireNonNull(state)
                 .save(VirtualHosts.WAIT_MAX, () -> checkReplay(meanwhile))
                 .map(sample -> new Saved(sample, new ArrayList<>()));
@@ -93,14 +116,14 @@ final class SaveChecks implements DirectoryProbe.Listener {
                     checkLoad(saved, last.get(), comparesBytes);
                 }
                 verifySaves();
-                last.get().sample().load();
+                requireNonNull(state).load(last.get().sample());
             }
         });
     }
 
     /** The later commands overlap a second save, which shows an asynchronous one that reads the live state. */
     private void checkLoad(Saved saved, Saved last, boolean comparesBytes) throws IOException {
-        saved.sample().load();
+        requireNonNull(state).load(saved.sample());
         DirectoryProbe.Sample again = save(saved.later()).orElse(saved).sample();
         saved.sample().verify();
         Map<String, Object> kept = new TreeMap<>(again.files());
@@ -116,19 +139,15 @@ final class SaveChecks implements DirectoryProbe.Listener {
                     "save() wrote files that differ from the loaded ones. If your format can write the same state"
                             + " as different bytes, call RaftCluster.stopComparing");
         }
-        again.load();
+        requireNonNull(state).load(again);
         checkReplay(saved.later());
     }
 
-    private void checkReplay(List<Applied> commands) throws IOException {
-        for (Applied first : commands) {
-            Object result = requireNonNull(state).apply(first.command());
-            if (!ResultText.of(result).equals(first.text())
-                    && !Objects.deepEquals(result, first.result())) {
-                throw afterLoad(
-                        "the command at index " + first.command().index() + " returns "
-                                + ResultText.of(result)
-                                + " instead of " + first.text());
+    private void checkReplay(List<AppliedCommand> commands) throws IOException {
+        for (AppliedCommand first : commands) {
+            Optional<String> difference = first.replay(requireNonNull(state));
+            if (difference.isPresent()) {
+                throw afterLoad(difference.get());
             }
         }
     }

@@ -8,6 +8,7 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.internal.GroupInternals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The members of one group on {@link VirtualHosts}. For one thread. */
 final class VirtualGroup<R, S> {
@@ -26,13 +28,17 @@ final class VirtualGroup<R, S> {
             .withProposalBytesMax(VirtualHosts.COMMAND_BYTES_MAX);
 
     private final long number;
-    private final LongFunction<S> states;
-    private final Function<S, StateMachine<R>> machines;
+    private final TestStates<R, S> states;
     private final UnaryOperator<GroupConfig.Builder> options;
     private final Map<Long, Running<R, S>> running = new TreeMap<>();
     private final StateHistory history;
     /** The mistakes that showed when a member ended. The next waiting call throws the first one. */
     private final List<AssertionError> mistakes = new ArrayList<>();
+    private final GroupSaves saves = new GroupSaves();
+    /** For a member that ran at the end, or else for the last one that has ended. */
+    private @Nullable NewInstances<S> successors;
+    private long lastEnded;
+    private @Nullable AssertionError closeFailure;
     private boolean checksSaves = true;
 
     record Running<R, S>(RaftNode<R> node, S state, StateMachine<R> machine, SaveChecks saves) {}
@@ -40,8 +46,7 @@ final class VirtualGroup<R, S> {
     VirtualGroup(long number, LongFunction<S> states, Function<S, StateMachine<R>> machines,
             UnaryOperator<GroupConfig.Builder> options) {
         this.number = number;
-        this.states = states;
-        this.machines = machines;
+        this.states = new TestStates<>(states, machines);
         this.options = options;
         history = new StateHistory(number);
     }
@@ -56,11 +61,12 @@ final class VirtualGroup<R, S> {
                 ? GroupConfig.builder(number, GroupStart.NEW, founders)
                 : GroupConfig.builder(number, GroupStart.JOIN,
                         Stream.concat(founders.stream(), Stream.of(self)).toList());
-        S state = states.apply(self.id());
-        StateMachine<R> machine = machines.apply(state);
+        S state = states.create(self.id());
+        StateMachine<R> machine = states.machine(state);
         try {
             RaftNode<R> node = host.start(options.apply(config.limits(LIMITS)).build(), machine);
-            running.put(self.id(), new Running<>(node, state, machine, new SaveChecks(node)));
+            running.put(self.id(),
+                    new Running<>(node, state, machine, new SaveChecks(node, saves)));
         } catch (IOException refused) {
             throw new UncheckedIOException("member " + self.id() + " failed to start", refused);
         }
@@ -72,8 +78,26 @@ final class VirtualGroup<R, S> {
         if (gone != null) {
             CompletableFuture<?> unusedEnd = gone.node().stop();
             gone.saves().end().ifPresent(mistakes::add);
+            lastEnded = member;
+            maybeClose(gone);
         }
         history.forget(member);
+    }
+
+    private void maybeClose(Running<R, S> gone) {
+        try {
+            if (states.closes()) {
+                GroupInternals.probeDirectory(gone.machine())
+                        .ifPresent(state -> state.awaitSave(VirtualHosts.WAIT_MAX));
+                states.close(gone.state());
+            }
+        } catch (AssertionError failed) {
+            closeFailure = failed;
+        }
+    }
+
+    void closeStates() {
+        states.beginClosing();
     }
 
     Running<R, S> running(long member) {
@@ -101,6 +125,11 @@ final class VirtualGroup<R, S> {
         checksSaves = false;
         mistakes.clear();
         running.values().forEach(member -> member.saves().stop());
+        saves.stop();
+        if (successors != null) {
+            successors.discard();
+            successors = null;
+        }
     }
 
     /** Throws the first finding of the {@link SaveChecks} or the {@link StateHistory}. */
@@ -116,11 +145,38 @@ final class VirtualGroup<R, S> {
                     .forEach(member -> history.check(member.node(), member.machine(), isLast));
             if (checksSaves && isLast) {
                 running.values().forEach(member -> member.saves().rehearse(!history.isOver()));
+                successors = running.values().stream().findFirst()
+                        .map(member -> member.saves().successors(states)).orElse(null);
             }
         } catch (AssertionError finding) {
             stopCheckingSaves(); // Further findings would follow from this one.
             history.stop();
             throw finding;
+        }
+    }
+
+    /** The last check, once all members have stopped. */
+    void checkStopped() {
+        AssertionError unclosed = closeFailure;
+        closeFailure = null;
+        if (unclosed != null) {
+            throw unclosed;
+        }
+        if (!checksSaves) {
+            return;
+        }
+        NewInstances<S> instances = successors == null
+                ? new NewInstances<>(states, lastEnded, null, null)
+                : successors;
+        successors = null;
+        try (instances) {
+            saves.check(instances);
+        } catch (IOException mistake) {
+            throw new AssertionError(
+                    "in group " + number
+                            + ", the DirectoryState implementation breaks its contract: "
+                            + mistake.getMessage(),
+                    mistake);
         }
     }
 }

@@ -159,8 +159,17 @@ final class VirtualHosts {
         }, span);
     }
 
-    /** Lets the followers apply what is under way, compares the members a last time, and stops them. */
+    /** Lets the followers apply what is under way, compares the members a last time, stops them, and checks their saves. */
     void close() {
+        try {
+            checkAndStop();
+            groups.values().forEach(VirtualGroup::checkStopped);
+        } finally {
+            groups.values().forEach(VirtualGroup::stopCheckingSaves); // Deletes the saves.
+        }
+    }
+
+    private void checkAndStop() {
         try {
             runUntil(() -> groups.values().stream().allMatch(VirtualGroup::isLevel),
                     Duration.ofSeconds(1));

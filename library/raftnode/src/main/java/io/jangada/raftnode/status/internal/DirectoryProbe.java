@@ -15,6 +15,9 @@ public interface DirectoryProbe {
         default void applied(Command command, @Nullable Object result) {}
 
         default void loading() {}
+
+        /** Follows the probe's own saves. {@code failure} is the state's, or null after a success. */
+        default void saveEnded(@Nullable Throwable failure) {}
     }
 
     interface Action {
@@ -32,9 +35,6 @@ public interface DirectoryProbe {
         /** Throws if the state has added or overwritten a file. */
         void verify() throws IOException;
 
-        /** Lets the state load this sample, as a start would. */
-        void load() throws IOException;
-
         void delete();
     }
 
@@ -45,6 +45,12 @@ public interface DirectoryProbe {
      * @throws IOException if the host would refuse the save, or the save does not end {@code within} real time
      */
     Optional<Sample> save(Duration within, Action meanwhile) throws IOException;
+
+    /** Lets the state load a sample of any instance, as a start would. Null stands for the empty state. */
+    void load(@Nullable Sample sample) throws IOException;
+
+    /** Waits until the state no longer writes a save, but at most {@code within} real time. */
+    void awaitSave(Duration within);
 
     /** Applies {@code command} again, and returns its result. */
     @Nullable

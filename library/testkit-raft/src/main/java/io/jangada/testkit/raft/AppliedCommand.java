@@ -1,0 +1,29 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.testkit.raft;
+
+import io.jangada.raftnode.Command;
+import io.jangada.raftnode.status.internal.DirectoryProbe;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command with the result that a member's state has returned.
+ *
+ * @param text the result when it was returned; the object may change later
+ */
+record AppliedCommand(Command command, @Nullable Object result, String text) {
+    AppliedCommand(Command command, @Nullable Object result) {
+        this(command, result, ResultText.of(result));
+    }
+
+    /** Applies the command again, and describes a different result. */
+    Optional<String> replay(DirectoryProbe state) throws IOException {
+        Object again = state.apply(command);
+        return ResultText.of(again).equals(text) || Objects.deepEquals(again, result)
+                ? Optional.empty()
+                : Optional.of("the command at index " + command.index() + " returns "
+                        + ResultText.of(again) + " instead of " + text);
+    }
+}

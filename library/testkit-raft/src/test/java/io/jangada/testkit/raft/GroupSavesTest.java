@@ -1,0 +1,231 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.testkit.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.DirectoryState;
+import io.jangada.raftnode.DirectoryStateMachine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The checks that need a new instance of the state. */
+@Tag("slow")
+class GroupSavesTest {
+    private final List<Names> created = new ArrayList<>();
+    private final Set<Long> locks = new HashSet<>();
+
+    /** "+NAME" adds a name. Any other command asks whether the state has that name. */
+    private class Names implements DirectoryState<Boolean>, AutoCloseable {
+        final Set<String> names = new TreeSet<>();
+        int closeCount;
+
+        Names() {
+            created.add(this);
+        }
+
+        @Override
+        public Boolean apply(Bytes command) {
+            String text = command.toUtf8();
+            if (text.startsWith("+")) {
+                names.add(text.substring(1));
+            }
+            return text.startsWith("+") || names.contains(text);
+        }
+
+        @Override
+        public void save(Path directory) throws IOException {
+            Files.writeString(directory.resolve("names"), "names " + String.join(" ", names));
+        }
+
+        @Override
+        public void load(Path directory) throws IOException {
+            names.clear();
+            if (Files.exists(directory.resolve("names"))) {
+                names.addAll(List.of(Files.readString(directory.resolve("names")).split(" ")));
+                names.remove("names");
+            }
+        }
+
+        @Override
+        public void close() {
+            closeCount++;
+        }
+    }
+
+    /** Answers from an index that neither save nor load knows. */
+    private class Forgetful extends Names {
+        private final Set<String> index = new HashSet<>();
+
+        @Override
+        public Boolean apply(Bytes command) {
+            if (command.toUtf8().startsWith("+")) {
+                index.add(command.toUtf8().substring(1));
+                return super.apply(command);
+            }
+            return index.contains(command.toUtf8());
+        }
+    }
+
+    /** Like a database, refuses a second instance of one member. */
+    private final class Locking extends Forgetful {
+        private final long member;
+
+        Locking(long member) {
+            if (!locks.add(member)) {
+                throw new IllegalStateException("locked");
+            }
+            this.member = member;
+        }
+
+        @Override
+        public void close() {
+            locks.remove(member);
+        }
+    }
+
+    private static void test(LongFunction<Names> states,
+            Consumer<RaftCluster<Boolean, Names>> atEnd) {
+        try (var cluster = RaftCluster.startEach(3, 1, states, DirectoryStateMachine::new)) {
+            List.of("+a", "a", "+a", "a").forEach(command -> cluster.propose(Bytes.utf8(command)));
+            atEnd.accept(cluster);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nothing", "stops comparing", "restarts all", "stops all",
+        "crashes all"})
+    void fieldThatIsNeverSavedFailsTheTest(String end) {
+        Consumer<RaftCluster<Boolean, Names>> atEnd = cluster -> {
+            for (long member = 1; member <= 3; member++) {
+                switch (end) {
+                    case "stops comparing" -> cluster.stopComparing();
+                    case "stops all" -> cluster.stop(member);
+                    case "crashes all" -> cluster.crash(member);
+                    case "restarts all" -> {
+                        cluster.crash(member);
+                        cluster.restart(member);
+                    }
+                    default -> {
+                    }
+                }
+            }
+            cluster.runFor(Duration.ofSeconds(3));
+        };
+
+        test(member -> new Names(), atEnd);
+        assertThatThrownBy(() -> test(member -> new Forgetful(), atEnd))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("into a new instance")
+                .hasMessageContaining("returns false instead of true");
+    }
+
+    @Test
+    void stateThatNeverSavesFailsTheTest() {
+        LongFunction<Names> throwing = member -> new Names() {
+            @Override
+            public void save(Path directory) throws IOException {
+                throw new IOException("not written yet");
+            }
+        };
+        LongFunction<Names> failingLater = member -> new Names() {
+            @Override
+            public Future<?> saveAsync(Path directory) {
+                return CompletableFuture.failedFuture(new IOException("not written yet"));
+            }
+        };
+
+        for (LongFunction<Names> states : List.of(throwing, failingLater)) {
+            assertThatThrownBy(() -> test(states, cluster -> {}))
+                    .hasMessageContaining("no save has succeeded")
+                    .hasMessageContaining("not written yet");
+            test(states, RaftCluster::stopCheckingSaves);
+        }
+    }
+
+    @Test
+    void lockedStateIsCheckedOnlyIfTheClusterMayCloseIt() {
+        test(Locking::new, cluster -> {});
+        locks.clear();
+
+        assertThatThrownBy(() -> test(Locking::new, RaftCluster::closeStates))
+                .hasMessageContaining("into a new instance, the command");
+        assertThat(locks).isEmpty();
+    }
+
+    @Test
+    void statesAreClosedOnceAndOnlyOnRequest() {
+        test(member -> new Names(), cluster -> cluster.crash(1));
+        assertThat(created).hasSizeGreaterThan(3).allMatch(state -> state.closeCount == 0);
+        created.clear();
+
+        test(member -> new Names(), cluster -> {
+            cluster.closeStates();
+            cluster.crash(1);
+            assertThat(created).extracting(state -> state.closeCount).containsExactly(1, 0, 0);
+            cluster.restart(1);
+        });
+        assertThat(created).hasSizeGreaterThan(4).allMatch(state -> state.closeCount == 1);
+    }
+
+    @Test
+    void factoryMayKeepItsInstances() {
+        List<Names> kept = List.of(new Names(), new Names(), new Names());
+
+        test(member -> kept.get((int) member - 1),
+                cluster -> cluster.runFor(Duration.ofSeconds(1)));
+
+        assertThat(kept).allMatch(state -> state.names.equals(Set.of("a")));
+    }
+
+    @Test
+    void factoryMayChangeItsVersion() {
+        test(member -> created.size() < 3 ? new Names() : new Names() {
+            @Override
+            public Boolean apply(Bytes command) {
+                return !super.apply(command);
+            }
+        }, cluster -> {});
+
+        assertThat(created).hasSizeGreaterThan(3);
+    }
+
+    /* The second instance deletes the first one's files before it finds the lock. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sharedFilesEndWithTheLastState(boolean isLocked, @TempDir Path home) {
+        Path file = home.resolve("live");
+        try (var cluster = RaftCluster.<Boolean, Names>start(1, 1, () -> new Names() {
+            @Override
+            public void load(Path directory) throws IOException {
+                Files.deleteIfExists(file);
+                if (isLocked && created.indexOf(this) > 0) {
+                    throw new IOException("locked");
+                }
+                super.load(directory);
+                Files.writeString(file, names.toString());
+            }
+        }, DirectoryStateMachine::new)) {
+            List.of("+a", "+b", "+c").forEach(command -> cluster.propose(Bytes.utf8(command)));
+        }
+
+        assertThat(file).hasContent("[a, b, c]");
+    }
+}
