@@ -29,14 +29,17 @@ final class HostLifecycle
     private static final Logger LOGGER = System.getLogger(HostLifecycle.class.getName());
 
     private final RaftHost host;
+    private final HostShutdown shutdown;
     private final Runnable opened;
     private final ConfigurableApplicationContext context;
     private final RelatedBeans beans;
     private volatile boolean isRunning;
     private volatile boolean isRefreshed;
 
-    HostLifecycle(RaftHost host, Runnable opened, ConfigurableApplicationContext context) {
+    HostLifecycle(RaftHost host, HostShutdown shutdown, Runnable opened,
+            ConfigurableApplicationContext context) {
         this.host = host;
+        this.shutdown = shutdown;
         this.opened = opened;
         this.context = context;
         beans = new RelatedBeans(context.getBeanFactory());
@@ -72,7 +75,7 @@ final class HostLifecycle
         }
         List<String> lateUsers = beans.usersWithDestroyMethod();
         if (lateUsers.isEmpty()) {
-            host.close();
+            shutdown.run();
         } else {
             LOGGER.log(Level.INFO,
                     "delaying the shutdown of the Raft member until Spring has destroyed these"

@@ -57,11 +57,19 @@ public final class JangadaAutoConfiguration {
         return host;
     }
 
+    @Bean
+    @ConditionalOnSingleCandidate(RaftHost.class)
+    HostShutdown raftShutdown(RaftHost host) {
+        return new HostShutdown(host);
+    }
+
     @Bean(HostLifecycle.NAME)
     @ConditionalOnSingleCandidate(RaftHost.class)
-    HostLifecycle raftLifecycle(RaftHost host, ObjectProvider<RunningGroup> group,
+    HostLifecycle raftLifecycle(RaftHost host, HostShutdown shutdown,
+            ObjectProvider<RunningGroup> group,
             ConfigurableApplicationContext context) {
-        return new HostLifecycle(host, () -> group.ifAvailable(RunningGroup::watch), context);
+        return new HostLifecycle(host, shutdown, () -> group.ifAvailable(RunningGroup::watch),
+                context);
     }
 
     @Bean
@@ -75,13 +83,13 @@ public final class JangadaAutoConfiguration {
     @ConditionalOnBean(StateMachine.class)
     @ConditionalOnMissingBean(RaftNode.class)
     RunningGroup raftGroup(JangadaProperties properties, HostProperties more, RaftHost host,
-            StateMachine<?> machine,
+            HostShutdown shutdown, StateMachine<?> machine,
             RaftMetrics metrics, ObjectProvider<GroupCustomizer> customizers) throws IOException {
         GroupConfig.Builder builder = properties.groupBuilder();
         customizers.orderedStream().forEach(one -> one.customize(builder));
         RaftNode<?> node = host.start(builder.build(), machine);
         node.leaderPriorities(more.leaderPriorities());
-        return new RunningGroup(host, properties.group(), node, metrics);
+        return new RunningGroup(shutdown, properties.group(), node, metrics);
     }
 
     /** Spring injects a bean whose type has a variable into {@code RaftNode<Anything>}. */

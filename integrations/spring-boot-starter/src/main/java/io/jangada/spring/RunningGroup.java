@@ -2,7 +2,6 @@
 package io.jangada.spring;
 
 import io.jangada.micrometer.MicrometerMetrics;
-import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.RaftNode;
 
@@ -10,7 +9,7 @@ import io.jangada.raftnode.RaftNode;
  * The starter's group. It stops the member, if {@link HostLifecycle} has not. Spring destroys a bean after those that use it, and before
  * those that it uses. So the member stops after the last user of the node, and before the state machine's bean closes its files. Immutable.
  */
-record RunningGroup(RaftHost host, long number, RaftNode<?> node, RaftMetrics metrics)
+record RunningGroup(HostShutdown shutdown, long number, RaftNode<?> node, RaftMetrics metrics)
         implements
             AutoCloseable {
     /** Registers the gauges. Call it once the host is open: reading a gauge would open it. */
@@ -22,6 +21,6 @@ record RunningGroup(RaftHost host, long number, RaftNode<?> node, RaftMetrics me
 
     @Override
     public void close() {
-        host.close();
+        shutdown.run();
     }
 }

@@ -4,6 +4,8 @@ package io.jangada.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.DirectoryState;
+import io.jangada.raftnode.DirectoryStateMachine;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
@@ -13,17 +15,22 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftObserver;
+import io.jangada.raftnode.StateMachine;
 import io.jangada.spring.JangadaAutoConfigurationTest.Count;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.annotation.PreDestroy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +136,78 @@ class HostLifecycleTest {
         });
 
         assertThat(stopped).containsExactly(true);
+    }
+
+    /** Its save lasts longer than {@link RaftHost#close} waits, unless Spring closes the bean. */
+    static final class SlowDatabase implements DirectoryState<Long>, AutoCloseable {
+        final CountDownLatch saving = new CountDownLatch(1);
+        final CountDownLatch closed = new CountDownLatch(1);
+        volatile boolean hasSavedWhileOpen;
+
+        @Override
+        public Long apply(Bytes command) {
+            return 0L;
+        }
+
+        @Override
+        public void save(Path into) throws Exception {
+            saving.countDown();
+            hasSavedWhileOpen = !closed.await(12, TimeUnit.SECONDS);
+            Files.writeString(into.resolve("rows"), "rows");
+        }
+
+        @Override
+        public void load(Path from) {}
+
+        @Override
+        public void close() {
+            closed.countDown();
+        }
+    }
+
+    static final class SlowApplication {
+        @Bean
+        StateMachine<Long> machine(SlowDatabase database) {
+            return new DirectoryStateMachine<>(database);
+        }
+    }
+
+    @Test
+    void theStatesBeanStaysOpenDuringASave() {
+        SlowDatabase database = new SlowDatabase();
+
+        member().withBean(SlowDatabase.class, () -> database)
+                .withUserConfiguration(SlowApplication.class).run(context -> {
+                    RaftNode<?> node = context.getBean(RaftNode.class);
+                    propose(node);
+                    var unusedSave = node.takeSnapshot();
+                    database.saving.await();
+                });
+
+        assertThat(database.closed.getCount()).isZero();
+        assertThat(database.hasSavedWhileOpen).isTrue();
+    }
+
+    /* The host waits for the observer, so the observer must not wait for the host. */
+    @Test
+    void anObserverMayCloseTheContext() {
+        member().withBean(Phased.class, () -> new Phased(0)).withBean(Publishing.class)
+                .run(context -> {
+                    RaftNode<?> node = context.getBean(RaftNode.class);
+                    propose(node);
+                    CountDownLatch closed = new CountDownLatch(1);
+                    node.addObserver(new RaftObserver() {
+                        @Override
+                        public void stopped(Optional<Throwable> failure) {
+                            context.close();
+                            closed.countDown();
+                        }
+                    });
+
+                    var unusedStop = node.stop();
+
+                    assertThat(closed.await(2, TimeUnit.MINUTES)).isTrue();
+                });
     }
 
     record Sender(RaftNode<Long> node) {}
