@@ -2,6 +2,7 @@
 package io.jangada.server;
 
 import io.jangada.network.Network;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.internal.lifecycle.AssembledMember;
@@ -85,6 +86,11 @@ public final class EtcdServer implements AutoCloseable {
     /** Lets the leases expire earlier by {@code span}, if this member leads: for tests that cannot wait. */
     public void advanceLeases(Duration span) {
         running.advanceLeases(span);
+    }
+
+    /** This member's role, term and leader, without a call through the API and its permissions. Empty until its group has started. */
+    public Optional<RaftStatus> raftStatus() {
+        return member().map(LocalMember::status);
     }
 
     /** The member that is served; empty before it has started. Any thread. */

@@ -5,11 +5,11 @@ import static io.jangada.wal.internal.Futures.failureOf;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.jangada.api.etcd.StatusResponse;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.StartException;
-import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.TlsConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -18,11 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An etcd-compatible cluster in this process, for tests. It has complete server members on ports of
@@ -46,11 +43,12 @@ import java.util.stream.Collectors;
 public final class EtcdCluster implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
     private static final long LOOK_AGAIN_NANOS = Duration.ofMillis(2).toNanos();
-    private static final String TOKEN = "testkit";
 
     private final List<EtcdMember> members = new ArrayList<>();
     private final Links links = new Links();
     private final Path folder;
+    /** Null without {@link Builder#mutualTls}. */
+    private final @Nullable TestCa ca;
 
     /** Builds a cluster. For one thread. */
     public static final class Builder {
@@ -58,6 +56,7 @@ public final class EtcdCluster implements AutoCloseable {
 
         private int members = 1;
         private UnaryOperator<ServerConfig.Builder> options = UnaryOperator.identity();
+        private boolean isMutualTls;
 
         private Builder() {}
 
@@ -75,9 +74,21 @@ public final class EtcdCluster implements AutoCloseable {
             return this;
         }
 
-        /** Additional options for each member. The cluster sets the URLs, names and folders. */
+        /**
+         * Additional options for each member. The cluster sets the URLs, names and folders. If the options turn on TLS for clients or
+         * peers, those URLs have https, and the certificates must be valid for 127.0.0.1.
+         */
         public Builder options(UnaryOperator<ServerConfig.Builder> more) {
             options = more;
+            return this;
+        }
+
+        /**
+         * Turns on mutual TLS for clients and peers, with certificates from a new CA. A client then needs a
+         * {@link EtcdCluster#clientCertificate()}.
+         */
+        public Builder mutualTls() {
+            isMutualTls = true;
             return this;
         }
 
@@ -88,7 +99,7 @@ public final class EtcdCluster implements AutoCloseable {
          * @throws StartException if a member cannot start
          */
         public EtcdCluster start() throws IOException, StartException {
-            EtcdCluster cluster = new EtcdCluster(members, options);
+            EtcdCluster cluster = new EtcdCluster(this);
             try {
                 cluster.startAll();
                 cluster.awaitReady();
@@ -100,46 +111,19 @@ public final class EtcdCluster implements AutoCloseable {
         }
     }
 
-    private EtcdCluster(int count, UnaryOperator<ServerConfig.Builder> options)
-            throws IOException, StartException {
+    private EtcdCluster(Builder wanted) throws IOException, StartException {
         folder = Files.createTempDirectory("jangada-testkit");
-        boolean isMade = false;
         try {
-            make(count, options);
-            isMade = true;
+            ca = wanted.isMutualTls ? new TestCa(folder.resolve("tls")) : null;
+            MemberConfigs
+                    .of(wanted.members, folder, ca == null ? TlsConfig.PLAIN : ca.forMembers(),
+                            wanted.options)
+                    .forEach(config -> members.add(new EtcdMember(links, config)));
+        } catch (ConfigException refused) {
+            throw new StartException(String.valueOf(refused.getMessage()), refused);
         } finally {
-            if (!isMade) {
-                members.forEach(EtcdMember::close);
-                Files.deleteIfExists(folder);
-            }
-        }
-    }
-
-    private void make(int count, UnaryOperator<ServerConfig.Builder> options)
-            throws IOException, StartException {
-        Iterator<Integer> ports = Ports.free(2 * count).iterator();
-        Map<String, String> peerUrls = new HashMap<>();
-        for (int i = 1; i <= count; i++) {
-            peerUrls.put("m" + i, "http://127.0.0.1:" + ports.next());
-        }
-        String initial = peerUrls.entrySet().stream()
-                .map(one -> one.getKey() + "=" + one.getValue())
-                .sorted().collect(Collectors.joining(","));
-        for (int i = 1; i <= count; i++) {
-            String name = "m" + i;
-            String peerUrl = Objects.requireNonNull(peerUrls.get(name));
-            URI endpoint = URI.create("http://127.0.0.1:" + ports.next());
-            try {
-                members.add(new EtcdMember(links, ClusterIds.memberId(List.of(peerUrl), TOKEN),
-                        endpoint,
-                        options.apply(ServerConfig.builder(name, folder.resolve(name))
-                                .heartbeatIntervalMillis(20).electionTimeoutMillis(300))
-                                .listenClientUrls(endpoint.toString())
-                                .advertiseClientUrls(endpoint.toString())
-                                .listenPeerUrls(peerUrl).initialAdvertisePeerUrls(peerUrl)
-                                .initialCluster(initial).initialClusterToken(TOKEN).build()));
-            } catch (ConfigException refused) {
-                throw new StartException(String.valueOf(refused.getMessage()), refused);
+            if (members.isEmpty()) {
+                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
             }
         }
     }
@@ -174,6 +158,32 @@ public final class EtcdCluster implements AutoCloseable {
      */
     public String address() {
         return endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
+    }
+
+    /**
+     * Creates a certificate that lets a client connect, but names no user. With authentication, the client logs in with a password.
+     *
+     * @throws IllegalStateException without {@link Builder#mutualTls}
+     */
+    public ClientCertificate clientCertificate() {
+        return clientCertificate("");
+    }
+
+    /**
+     * Creates a certificate with the common name {@code user}. With authentication, its client acts as that user, without a password.
+     *
+     * @throws IllegalStateException without {@link Builder#mutualTls}
+     */
+    public ClientCertificate clientCertificate(String user) {
+        if (ca == null) {
+            throw new IllegalStateException(
+                    "this cluster has no CA: start it with EtcdCluster.builder().mutualTls()");
+        }
+        try {
+            return ca.issue(user);
+        } catch (IOException failed) {
+            throw new UncheckedIOException("cannot write a certificate into " + folder, failed);
+        }
     }
 
     /**
@@ -270,18 +280,18 @@ public final class EtcdCluster implements AutoCloseable {
     }
 
     private Optional<EtcdMember> followed() {
-        List<StatusResponse> answers = members.stream().map(EtcdMember::status)
+        List<RaftStatus> answers = members.stream().map(EtcdMember::status)
                 .flatMap(Optional::stream).toList();
         return members.stream().filter(EtcdMember::isRunning).filter(member -> answers.stream()
                 .filter(answer -> isLed(answer, member))
-                .collect(Collectors.groupingBy(StatusResponse::getRaftTerm, Collectors.counting()))
+                .collect(Collectors.groupingBy(RaftStatus::term, Collectors.counting()))
                 .values().stream().anyMatch(followers -> followers > members.size() / 2))
                 .findFirst();
     }
 
-    private boolean isLed(StatusResponse answer, EtcdMember leader) {
-        long id = answer.getHeader().getMemberId();
-        return answer.getLeader() == leader.id() && !links.isCut(leader.id(), id)
+    private boolean isLed(RaftStatus answer, EtcdMember leader) {
+        long id = answer.memberId();
+        return answer.leader() == leader.id() && !links.isCut(leader.id(), id)
                 && !links.isCut(id, leader.id());
     }
 

@@ -1,21 +1,17 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.testkit;
 
-import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
-import io.jangada.api.etcd.MaintenanceGrpc;
-import io.jangada.api.etcd.StatusRequest;
-import io.jangada.api.etcd.StatusResponse;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.StartException;
+import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.config.ServerConfig;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,21 +20,18 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe: only one call runs at a time.
  */
 public final class EtcdMember {
-    private static final long STATUS_SECONDS_MAX = 2;
-
     private final Links links;
     private final long id;
     private final URI endpoint;
     private final ServerConfig config;
-    /** Made at its first use: loading the classes of a client would delay the first start. */
-    private @Nullable ManagedChannel channel;
     private @Nullable EtcdServer server;
     private boolean closed;
 
-    EtcdMember(Links links, long id, URI endpoint, ServerConfig config) {
+    EtcdMember(Links links, ServerConfig config) {
         this.links = links;
-        this.id = id;
-        this.endpoint = endpoint;
+        id = ClusterIds.memberId(List.of(config.initialAdvertisePeerUrls().get(0).text()),
+                config.initialClusterToken());
+        endpoint = URI.create(config.advertiseClientUrls().get(0).text());
         this.config = config;
     }
 
@@ -123,38 +116,14 @@ public final class EtcdMember {
         return server == null ? null : server.ready();
     }
 
-    /** The member's status; empty if it does not answer. */
-    Optional<StatusResponse> status() {
-        ManagedChannel open = channel();
-        if (open == null) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(MaintenanceGrpc.newBlockingStub(open).withWaitForReady()
-                    .withDeadlineAfter(STATUS_SECONDS_MAX, TimeUnit.SECONDS)
-                    .status(StatusRequest.getDefaultInstance()));
-        } catch (StatusRuntimeException silent) {
-            return Optional.empty();
-        }
-    }
-
-    /** Null if the member does not run. */
-    private synchronized @Nullable ManagedChannel channel() {
-        if (server == null) {
-            return null;
-        }
-        if (channel == null) {
-            channel = NettyChannelBuilder.forAddress(endpoint.getHost(), endpoint.getPort())
-                    .usePlaintext().build();
-        }
-        return channel;
+    /** Empty if the member does not run, or has failed. */
+    synchronized Optional<RaftStatus> status() {
+        return Optional.ofNullable(server).flatMap(EtcdServer::raftStatus)
+                .filter(status -> !status.stopped());
     }
 
     synchronized void close() {
         closed = true;
-        if (channel != null) {
-            channel.shutdownNow();
-        }
         stop(EtcdServer::closeNow);
     }
 

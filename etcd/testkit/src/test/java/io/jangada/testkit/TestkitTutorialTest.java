@@ -8,12 +8,15 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.options.PutOption;
+import io.grpc.netty.GrpcSslContexts;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.MemoryState;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.testkit.raft.RaftCluster;
+import io.netty.handler.ssl.SslContext;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -62,6 +65,20 @@ class TestkitTutorialTest {
             kv.put(KEY, VALUE, PutOption.builder().withAutoRetry().build()).get();
             ETCD.cluster().leader().kill();
             assertThat(kv.get(KEY).get().getKvs().get(0).getValue()).isEqualTo(VALUE);
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void aClientNeedsItsCertificate() throws Exception {
+        try (EtcdCluster cluster = EtcdCluster.builder().mutualTls().start()) {
+            ClientCertificate files = cluster.clientCertificate();
+            SslContext tls = GrpcSslContexts.forClient().trustManager(files.caFile().toFile())
+                    .keyManager(files.certificateFile().toFile(), files.keyFile().toFile()).build();
+            try (Client client = Client.builder().endpoints(cluster.endpoints()).sslContext(tls)
+                    .build()) {
+                assertThat(client.getKVClient().get(KEY).get().getCount()).isZero();
+            }
         }
     }
 

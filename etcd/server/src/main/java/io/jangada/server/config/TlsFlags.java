@@ -6,6 +6,7 @@ import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.PeerTrust;
 import io.jangada.network.tls.TlsOptions;
 import io.jangada.network.tls.TlsOptions.SourceAddress;
+import io.jangada.server.config.internal.ClientAlpn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -17,8 +18,6 @@ import java.util.List;
  */
 final class TlsFlags {
     private static final long DAYS_OF_A_YEAR = 365;
-    /** The protocols for ALPN, the preferred one first. Both serve HTTP requests. */
-    private static final List<String> CLIENT_PROTOCOLS = List.of("h2", "http/1.1");
 
     private final FlagValues flags;
     private final List<String> versions;
@@ -48,7 +47,7 @@ final class TlsFlags {
         Names names = new Names("cert-file", "key-file", "trusted-ca-file", "client-cert-auth",
                 "client-crl-file", "auto-tls", "client-cert-file", "client-key-file",
                 "client-cert-allowed-cn", "client-cert-allowed-hostname");
-        return side(names, options(names).withApplicationProtocols(CLIENT_PROTOCOLS));
+        return side(names, ClientAlpn.addTo(options(names)));
     }
 
     private TlsSide peers() throws ConfigException {

@@ -7,6 +7,7 @@ import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.TlsSide;
+import io.jangada.server.config.internal.ClientAlpn;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +51,14 @@ public final class MemberTls {
      * @throws IOException if a file is missing or invalid, or no certificate can be made
      */
     public Optional<TlsContexts> clients() throws IOException {
-        return contexts(config.tls().clients(), "client",
+        TlsSide side = switch (config.tls().clients()) { // An application may have built it without the flags.
+            case TlsSide.Plain plain -> plain;
+            case TlsSide.Files(PeerTls tls) ->
+                new TlsSide.Files(tls.withOptions(ClientAlpn.addTo(tls.options())));
+            case TlsSide.SelfMade made ->
+                new TlsSide.SelfMade(made.validity(), ClientAlpn.addTo(made.options()));
+        };
+        return contexts(side, "client",
                 hosts(config.listenClientUrls(), config.advertiseClientUrls()));
     }
 
