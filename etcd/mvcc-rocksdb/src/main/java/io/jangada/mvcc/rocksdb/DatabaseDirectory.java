@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -76,7 +77,7 @@ final class DatabaseDirectory {
         if (isNew) {
             make();
         } else {
-            look.accept(readMeta(options, tables));
+            look.accept(readMetaOfAnyVersion(options, tables));
         }
         options.setCreateIfMissing(isNew);
         Reserve reserve = new Reserve(directory);
@@ -103,19 +104,12 @@ final class DatabaseDirectory {
     Backend meta(DBOptions options, List<ColumnFamilyDescriptor> tables)
             throws IOException, RocksDBException {
         NativePaths.check(directory.toString());
-        return isNew() ? new MemoryBackend() : readMeta(options, tables);
+        return isNew() ? new MemoryBackend() : readMetaOfAnyVersion(options, tables);
     }
 
     /* Whether there is no database yet. There may be files of an interrupted creation. */
     private boolean isNew() throws IOException {
-        List<String> names;
-        try (Stream<Path> files = Files.list(directory)) {
-            names = files.map(file -> String.valueOf(file.getFileName())).toList();
-        } catch (NoSuchFileException none) {
-            return true;
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause();
-        }
+        List<String> names = names();
         if (names.contains(CURRENT)) {
             return false;
         }
@@ -124,6 +118,16 @@ final class DatabaseDirectory {
                     "the file is missing, and RocksDB needs it to find the database's MANIFEST");
         }
         return true;
+    }
+
+    private List<String> names() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> String.valueOf(file.getFileName())).toList();
+        } catch (NoSuchFileException none) {
+            return List.of();
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        }
     }
 
     /** Creates the directory so that it still exists after a crash of the machine. */
@@ -136,6 +140,27 @@ final class DatabaseDirectory {
                     names.force(true);
                 }
             }
+        }
+    }
+
+    /*
+     * RocksDB reports an unknown format as damage, and often only at the first read of a file. So after a later version, this opens all
+     * files at once, and takes no failure for damage.
+     */
+    private Backend readMetaOfAnyVersion(DBOptions options, List<ColumnFamilyDescriptor> tables)
+            throws IOException, RocksDBException {
+        Optional<RocksVersion> writer = RocksVersion.laterWriter(directory, names());
+        if (writer.isEmpty()) {
+            return readMeta(options, tables);
+        }
+        try (DBOptions eager = new DBOptions(options)) {
+            return readMeta(eager.setMaxOpenFiles(-1), tables);
+        } catch (RocksDBException failed) {
+            throw new RocksDBException("RocksDB " + RocksVersion.loaded()
+                    + " cannot read this database, which RocksDB " + writer.get()
+                    + " has written. Nothing was changed. Use org.rocksdb:rocksdbjni "
+                    + writer.get() + " or later (" + failed.getMessage()
+                    + ")");
         }
     }
 

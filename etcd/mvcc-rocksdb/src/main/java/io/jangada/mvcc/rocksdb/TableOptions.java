@@ -10,6 +10,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.ConfigOptions;
 import org.rocksdb.IndexType;
 
 /** RocksDB's options for each table. They depend on how the table's rows change and are read. */
@@ -113,11 +114,13 @@ final class TableOptions {
                 + "window_size=2048;deletion_trigger=1024;deletion_ratio=0}");
     }
 
-    /* Creates options from properties, for settings that have no method in the Java API. */
+    /* Creates options from properties, for settings that have no method in the Java API. An older RocksDB works without them. */
     private static ColumnFamilyOptions with(String name, String value) {
         Properties properties = new Properties();
         properties.setProperty(name, value);
         properties.setProperty("uncache_aggressiveness", UNCACHE_AGGRESSIVENESS);
-        return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties);
+        try (ConfigOptions lenient = new ConfigOptions().setIgnoreUnknownOptions(true)) {
+            return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(lenient, properties);
+        }
     }
 }

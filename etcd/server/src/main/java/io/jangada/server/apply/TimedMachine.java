@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Measures how long a state machine takes, and logs batches that are too slow. The machine itself
@@ -31,6 +30,7 @@ public record TimedMachine<R>(StateMachine<R> machine, Clock clock, Duration exp
         MachineTimes<R> times) implements StateMachine<R> {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(TimedMachine.class);
+    private static final String TOO_LONG = "apply request took too long took={}ms expected-duration={}ms requests={} last-index={}";
 
     /**
      * A machine that calls {@code slow} for each slow batch.
@@ -61,11 +61,14 @@ public record TimedMachine<R>(StateMachine<R> machine, Clock clock, Duration exp
         times.applied(batch, results, nanos);
         if (nanos > expected.toNanos()) {
             times.slow();
-            LOGGER.atLevel(times.isStarting() ? Level.INFO : Level.WARN)
-                    .log("apply request took too long took={}ms expected-duration={}ms"
-                            + " requests={} last-index={}", TimeUnit.NANOSECONDS.toMillis(nanos),
-                            expected.toMillis(),
-                            results.size(), batch.get(results.size() - 1).id().index());
+            Object[] details = {TimeUnit.NANOSECONDS.toMillis(nanos), expected.toMillis(),
+                results.size(),
+                batch.get(results.size() - 1).id().index()};
+            if (times.isStarting()) {
+                LOGGER.info(TOO_LONG, details);
+            } else {
+                LOGGER.warn(TOO_LONG, details);
+            }
         }
         return results;
     }
