@@ -63,7 +63,7 @@ public final class Main {
         });
 
         http.createContext("/", new Api(node, flags));
-        http.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        http.setExecutor(Executors.newCachedThreadPool());
         http.start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             http.stop(1); // Open requests end first, while the member still runs.

@@ -166,15 +166,15 @@ class EmbeddingTutorialTest {
     }
 
     static String tell(ProposalResult<Integer> result) {
-        return switch (result) {
-            case ProposalResult.Applied<Integer> applied -> "now " + applied.result();
-            case ProposalResult.Refused<Integer> refused when refused.retry() ->
-                "certainly not applied, try again";
-            case ProposalResult.Refused<Integer> refused ->
-                "certainly not applied: " + refused.reason();
-            case ProposalResult.Unknown<Integer> unknown ->
-                "may have been applied, or be applied later";
-        };
+        if (result instanceof ProposalResult.Applied<Integer> applied) {
+            return "now " + applied.result();
+        }
+        if (result instanceof ProposalResult.Refused<Integer> refused) {
+            return refused.retry()
+                    ? "certainly not applied, try again"
+                    : "certainly not applied: " + refused.reason();
+        }
+        return "may have been applied, or be applied later"; // ProposalResult.Unknown
     }
 
     @Test

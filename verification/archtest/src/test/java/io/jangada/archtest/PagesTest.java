@@ -3,6 +3,7 @@ package io.jangada.archtest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.source.util.JavacTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +11,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.tools.DiagnosticCollector;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Java examples on the pages match code in tests, line by line, apart from indentation. */
 class PagesTest {
@@ -45,6 +52,27 @@ class PagesTest {
                     .as("%s shows what %s does not have: %s", page, source, block)
                     .isNotNegative();
         }
+    }
+
+    /* The build would convert a pattern switch in these tests, but a reader's javac 17 refuses it. The build itself checks the API. */
+    @ParameterizedTest
+    @ValueSource(strings = {"library/raftnode/src/test/java/io/jangada/examples",
+        "etcd/server/src/test/java/io/jangada/examples",
+        "etcd/server/src/test/java/io/jangada/server/ServerTutorialTest.java",
+        "etcd/testkit/src/test/java/io/jangada/testkit/TestkitTutorialTest.java"})
+    void manualUsesTheSyntaxOfJava17(String source) throws IOException {
+        Path path = Checkout.ROOT.resolve(source);
+        JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
+        DiagnosticCollector<JavaFileObject> errors = new DiagnosticCollector<>();
+        try (StandardJavaFileManager files = javac.getStandardFileManager(null, null, null)) {
+            var task = (JavacTask) javac.getTask(null, files, errors, List.of("--release", "17"),
+                    null,
+                    files.getJavaFileObjectsFromPaths(
+                            Files.isDirectory(path) ? Checkout.files(path) : List.of(path)));
+
+            assertThat(task.parse()).isNotEmpty();
+        }
+        assertThat(errors.getDiagnostics()).isEmpty();
     }
 
     private static List<String> trimmed(Path file) throws IOException {
