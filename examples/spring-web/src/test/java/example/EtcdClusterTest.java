@@ -74,8 +74,7 @@ class EtcdClusterTest {
     }
 
     private static String http(URI uri, HttpRequest.Builder request) throws Exception {
-        try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            return client.send(request.uri(uri).build(), HttpResponse.BodyHandlers.ofString()).body();
-        }
+        HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        return client.send(request.uri(uri).build(), HttpResponse.BodyHandlers.ofString()).body();
     }
 }

@@ -29,7 +29,7 @@ class GateTest {
     private static final List<String> TAGGED = List.of("tlc", "program", "moves", "backups",
             "older-upgrades", "packages", "browser", "seeds");
     private static final List<String> SUITES = Stream
-            .of(List.of("thorough"), TAGGED, List.of("examples")).flatMap(List::stream)
+            .of(List.of("thorough"), TAGGED, List.of("java17", "examples")).flatMap(List::stream)
             .toList();
     /** Each stub prints its call, and fails if that matches a line of the file "failing". */
     private static final String STUB = """

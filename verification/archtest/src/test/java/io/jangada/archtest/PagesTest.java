@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +75,20 @@ class PagesTest {
             assertThat(task.parse()).isNotEmpty();
         }
         assertThat(errors.getDiagnostics()).isEmpty();
+    }
+
+    @Test
+    void pageOnVersionsHasThoseOfTheTests() throws IOException {
+        String page = Files.readString(Checkout.ROOT.resolve("docs/library/versions.md"));
+        String pom = Files.readString(Checkout.ROOT.resolve("verification/oldest/pom.xml"));
+
+        assertThat(found("(?m)^\\| [^|]+ \\| (\\d\\S+) \\|", page)).isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(
+                        found("<\\w+\\.(?:version|oldest)>([^<]+)<", pom));
+    }
+
+    private static List<String> found(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
     }
 
     private static List<String> trimmed(Path file) throws IOException {
