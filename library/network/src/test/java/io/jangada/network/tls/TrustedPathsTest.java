@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.network.tls.TestAuthority.Wish;
+import io.jangada.raft.internal.Sequences;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -82,7 +83,8 @@ class TrustedPathsTest {
                 certificates(team, user, host.isEmpty() ? Wish.of(key) : Wish.of(key, host)));
         path.addAll(TlsFiles.certificates(root.file()));
 
-        URL[] own = {PathRules.class.getProtectionDomain().getCodeSource().getLocation()};
+        URL[] own = {PathRules.class.getProtectionDomain().getCodeSource().getLocation(),
+            Sequences.class.getProtectionDomain().getCodeSource().getLocation()};
         try (var alone = new URLClassLoader(own, ClassLoader.getPlatformClassLoader())) {
             Throwable refusal = catchThrowable(
                     () -> check(hasBouncyCastle ? getClass().getClassLoader() : alone, path));
