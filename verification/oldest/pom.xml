@@ -30,7 +30,7 @@
     <protobuf.version>3.25.5</protobuf.version>
     <rocksdb.version>8.8.1</rocksdb.version>
     <slf4j.version>1.7.36</slf4j.version>
-    <snakeyaml.version>2.3</snakeyaml.version>
+    <snakeyaml.version>2.0</snakeyaml.version>
   </properties>
   <!-- The parts of gRPC that jetcd brings. Beside it, the others keep our version. -->
   <dependencyManagement>

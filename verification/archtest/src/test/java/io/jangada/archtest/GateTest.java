@@ -61,7 +61,7 @@ class GateTest {
 
         assertThat(stages(output)).isEqualTo(GATE);
         assertThat(output).contains("ran tools gate\n", "ran scripts", "ran examples short",
-                " verify -Plint,gate,integrations,packages,browser ");
+                " verify -Plint,gate,integrations,oldest,packages,browser ");
     }
 
     @ParameterizedTest
@@ -102,10 +102,10 @@ class GateTest {
     void theGateRefusesAnUnfitEtcdBeforeItBuilds(String version, int exitCode) throws Exception {
         Path folder = root.resolve("programs");
         for (String program : List.of("npm", "shellcheck", "chromium", "etcdctl", "curl", "python3",
-                "strace", "xz", "helm", "actionlint", "ruff")) {
+                "strace", "xz", "helm", "actionlint", "ruff", "micromamba", "touch")) {
             Ran.stub(folder.resolve(program), "");
         }
-        for (String program : List.of("bash", "sed", "xargs", "echo", "rm")) {
+        for (String program : List.of("bash", "sed", "xargs", "echo", "rm", "grep")) {
             Files.copy(Path.of("/bin", program), folder.resolve(program),
                     StandardCopyOption.COPY_ATTRIBUTES);
         }
@@ -162,7 +162,7 @@ class GateTest {
     @FieldSource("SUITES")
     void aFailedSuiteFailsTheRunButStopsNoOther(String suite) throws Exception {
         Files.writeString(root.resolve("failing"),
-                "groups=%1$s \n^%1$s all".formatted(suite));
+                "groups=%1$s \n^%1$s all\n^tools --%1$s".formatted(suite));
 
         Ran ran = run("--all");
 

@@ -95,7 +95,8 @@ final class GoYaml {
     private static boolean isInBrackets(String begin) {
         ScannerImpl tokens = new ScannerImpl(new StreamReader(begin), new LoaderOptions());
         int open = 0;
-        while (!tokens.checkToken(Token.ID.StreamEnd)) {
+        Token.ID[] end = {Token.ID.StreamEnd}; // SnakeYAML 2.3 has no method for a single one.
+        while (!tokens.checkToken(end)) {
             Token.ID id = tokens.getToken().getTokenId();
             if (id == Token.ID.FlowMappingStart || id == Token.ID.FlowSequenceStart) {
                 open++;
