@@ -28,9 +28,9 @@ final class BadSaveException extends IOException {
     }
 
     static BadSaveException readOnly(Path file) {
-        return new BadSaveException("DirectoryState.save wrote the read-only file or directory \""
+        return new BadSaveException("DirectoryState.save wrote the read-only file \""
                 + printable(file)
-                + "\". The host needs write permission to fsync and delete a save: make it writable, or save a copy instead of a hard link");
+                + "\". The host needs write permission to fsync it: make it writable, or save a copy instead of a hard link");
     }
 
     private static String printable(Path file) {

@@ -15,6 +15,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -114,6 +115,10 @@ public final class FileSets {
     }
 
     private static void deleteTree(Disk disk, Path directory) throws IOException {
+        if (disk instanceof FileDisk && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+                && !Files.isWritable(directory)) {
+            var unusedSuccess = directory.toFile().setWritable(true); // An application may have made it read-only.
+        }
         for (String name : disk.listDirectories(directory)) {
             deleteTree(disk, directory.resolve(name));
         }

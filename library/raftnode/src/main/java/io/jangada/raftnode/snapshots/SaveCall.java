@@ -136,10 +136,10 @@ final class SaveCall {
         }
     }
 
-    /** Throws if the host could not open a file for its fsync, or delete the files of a directory. Call it after {@link #await}. */
+    /** Throws if the host could not open a file for its fsync. Call it after {@link #await}. */
     void checkWritable() throws BadSaveException {
         Optional<Path> locked = listing.names().stream().map(scratch::resolve)
-                .filter(file -> Files.exists(file) && !Files.isWritable(file))
+                .filter(file -> Files.isRegularFile(file) && !Files.isWritable(file))
                 .findFirst();
         if (locked.isPresent()) {
             throw BadSaveException.readOnly(directory.relativize(locked.get()));
