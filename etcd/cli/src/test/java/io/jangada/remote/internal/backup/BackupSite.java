@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -80,6 +81,11 @@ final class BackupSite implements AutoCloseable {
     /** For the commands that start later. */
     void schedule(Duration snapshotInterval, Duration keep) {
         settings = new BackupSettings(LAG, snapshotInterval, keep, folder, clock);
+    }
+
+    /** The commands that start later get no {@code --keep}. */
+    void omitKeep() {
+        settings = new BackupSettings(LAG, NEVER, Optional.empty(), 0, folder, clock);
     }
 
     /** For a test that drives the parts of a command itself. */

@@ -3,11 +3,13 @@ package io.jangada.remote.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.migrate.Route;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class RandomChainsIT extends BackupScenario {
     private static final int STEPS = 14;
+    /** One in so many commands raises the retention period. The others get no {@code --keep}. */
+    private static final int RAISE_STEPS = 4;
 
     private enum Step {
         WRITE, GAP, RESTART, DISK_ROLLBACK, VM_ROLLBACK, DRILL
@@ -35,6 +39,7 @@ class RandomChainsIT extends BackupScenario {
     /** The last state in each of production's chains. */
     private final SortedMap<Long, SourceState> ends = new TreeMap<>();
     private SplittableRandom random = new SplittableRandom(0);
+    private Duration keep = Duration.ofDays(30);
     private int keyCount;
     private int runCount = 1;
     private long chain;
@@ -52,7 +57,15 @@ class RandomChainsIT extends BackupScenario {
                 Step step = i == 0 ? Step.GAP : Step.values()[random.nextInt(Step.values().length)];
                 site.note(step + " at revision " + source.state().revision());
                 take(step, route);
-                check(step, backUp(route).getChain());
+                if (i % RAISE_STEPS == 0) {
+                    keep = keep.plusDays(1);
+                    site.schedule(BackupSite.NEVER, keep);
+                } else {
+                    site.omitKeep();
+                }
+                BackupHeader end = backUp(route);
+                assertThat(end.getRetention().getKeepMillis()).isEqualTo(keep.toMillis());
+                check(step, end.getChain());
                 saveSometimes(route);
             }
             for (var end : ends.entrySet()) {
@@ -98,6 +111,7 @@ class RandomChainsIT extends BackupScenario {
 
     private void drill() throws IOException {
         try (OneMember copy = member.copy(random.nextBoolean() ? 0 : 1_000)) {
+            site.schedule(BackupSite.NEVER, Duration.ofHours(1));
             site.start(copy);
             assertThat(site.settle(copy).getChain()).as("the drill's chain").isNotIn(ends.keySet());
             site.stopAll();

@@ -340,37 +340,6 @@ class RollbacksIT extends BackupScenario {
         assertThat(backUp().getDivergedChain()).isEqualTo(2);
     }
 
-    /* Chain 2 looks like production after a restart. */
-    @ParameterizedTest
-    @CsvSource({"true, false, 1", "false, false, 1", "true, true, 3"})
-    void productionKeepsItsPeriodAfterADrillOnAClone(boolean hasKeptRunning, boolean hasGap,
-            long chain)
-            throws IOException {
-        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
-            source.put("kept");
-            backUp(route);
-            ModelledSource.Disk production = source.copyDisk();
-            route.showRun(2);
-            putMany(3);
-            source.compact(source.state().revision());
-            site.schedule(BackupSite.NEVER, Duration.ofHours(1));
-            assertThat(backUp(route).getChain()).isEqualTo(2);
-            source.startOn(production);
-            route.showRun(hasKeptRunning ? 1 : 3);
-            if (hasGap) {
-                putMany(2);
-                source.compact(source.state().revision());
-            }
-
-            site.start(List.of(route.endpoint()), Fault.NONE, new BackupSettings(BackupSite.LAG,
-                    BackupSite.NEVER, Optional.empty(), 0, folder, site.clock));
-
-            BackupHeader end = site.settle(member);
-            assertThat(end.getChain()).isEqualTo(chain);
-            assertThat(end.getRetention().getKeepMillis()).isEqualTo(BackupSite.NEVER.toMillis());
-        }
-    }
-
     /* Production's term and index also fit the drill's chain. */
     @Test
     void etcdReturnsToItsChainAfterADrillAtTheSameAddress() throws IOException {

@@ -162,6 +162,7 @@ public final class Backup {
             end = known; // Only the watch shows some gaps.
         }
         if (end.state() == ChainState.CURRENT) {
+            job.history().resume(end.last().header(), chains, source);
             return end.last();
         }
         if (end.state() != ChainState.NONE) {

@@ -6,6 +6,7 @@ import io.jangada.api.internal.BackupStart;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.reader.Progress;
+import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.retention.ChainFacts;
 import io.jangada.remote.internal.retention.Inventory;
@@ -24,9 +25,13 @@ final class HistoryRecord {
     private boolean hasStoodBy;
     private String lastNotice = "";
     private Proposal proposal = new Proposal(0, List.of(), List.of());
+    private Raise raise = new Raise(0, 0, 0);
 
     /** Applies only while the chain still has the starts {@code from}, because another command may have written meanwhile. */
     private record Proposal(long chain, List<BackupStart> from, List<BackupStart> to) {}
+
+    /** A longer period from another chain. Applies only while the chain still has the period {@code fromMillis}. */
+    private record Raise(long chain, long fromMillis, long toMillis) {}
 
     HistoryRecord(BackupSettings settings, Progress progress) {
         this.settings = settings;
@@ -54,6 +59,22 @@ final class HistoryRecord {
             progress.say(
                     "keeping all files, because the retention period cannot be read from the backup."
                             + " To set the period, restart this command with --keep");
+        }
+    }
+
+    /** Finds the period with which a chain continues after {@code last}. Blocks while it reads the chains. */
+    void resume(BackupHeader last, List<Chain> chains, Side source) throws IOException {
+        if (settings.keep().isPresent() || chains.size() == 1) {
+            return;
+        }
+        Inventory inventory = Inventory.read(chains);
+        List<Long> sameRun = inventory.chains().stream()
+                .filter(chain -> source.hasRunSince(chain.end().getRunsList()))
+                .map(ChainFacts::number).toList();
+        long inherited = new Lineage(inventory, last.getCluster()).inheritedKeepMillis(sameRun);
+        long recorded = ChainFacts.of(last).keepMillis();
+        synchronized (this) {
+            raise = new Raise(last.getChain(), recorded, Math.max(recorded, inherited));
         }
     }
 
@@ -103,7 +124,10 @@ final class HistoryRecord {
     }
 
     private long wantedMillis(ChainFacts chain) {
-        return settings.keep().map(Duration::toMillis).orElse(chain.keepMillis());
+        boolean isRaised = raise.chain() == chain.number()
+                && raise.fromMillis() == chain.keepMillis();
+        return settings.keep().map(Duration::toMillis)
+                .orElse(isRaised ? raise.toMillis() : chain.keepMillis());
     }
 
     /* Why this command may not apply the period that it wants. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Decides which chain succeeds which, among the chains of one cluster ID. For one thread.
@@ -57,26 +58,32 @@ public final class Lineage {
             }
         }
         return BackupRetention.newBuilder().setAncestry(ancestry).addAllStarts(starts.values())
-                .setKeepMillis(inheritedKeepMillis(ancestry.getSameSourceList())).build();
+                .setKeepMillis(inheritedKeepMillis(ancestry.getSameRunList())).build();
     }
 
-    /* Without proof, any chain may be production's, so the longest period applies. Only a common run then proves that it was replaced. */
-    private long inheritedKeepMillis(List<Long> sameSource) {
+    /**
+     * The period that applies without {@code --keep}; 0 if no chain has recorded one. Any chain may have the period that the operator chose
+     * last, so the longest applies. Only a common run proves that the source has left a period behind.
+     *
+     * @param sameRun the chains with which the source shares a run
+     */
+    public long inheritedKeepMillis(List<Long> sameRun) {
+        Optional<ChainFacts> own = sameRun.stream().max(Long::compare).flatMap(inventory::chain);
+        long sinceMillis = own.map(chain -> chain.end().getTimeMillis()).orElse(0L);
         // A restore with another token changes the cluster ID.
-        List<ChainFacts> closest = (chains.isEmpty() ? inventory.chains() : chains).stream()
-                .filter(chain -> sameSource.isEmpty() || sameSource.contains(chain.number()))
-                .toList();
-        List<ChainFacts> candidates = closest.stream()
-                .filter(chain -> successor(chain.number())
-                        .filter(next -> closest.contains(next) && (sameSource.isEmpty()
-                                ? ancestry(next).getSameRunList().contains(chain.number())
-                                : hasSameSource(chain, next)))
-                        .isEmpty())
-                .toList();
+        Stream<ChainFacts> others = (chains.isEmpty() ? inventory.chains() : chains).stream()
+                .filter(chain -> chain.end().getTimeMillis() >= sinceMillis && !isReplaced(chain));
+        List<ChainFacts> candidates = Stream.concat(own.stream(), others).toList();
         return candidates.stream()
                 .allMatch(chain -> chain.end().getRetention().getKeepMillis() == 0)
                         ? 0
                         : candidates.stream().mapToLong(ChainFacts::keepMillis).max().orElseThrow();
+    }
+
+    private boolean isReplaced(ChainFacts chain) {
+        return successor(chain.number())
+                .filter(next -> ancestry(next).getSameRunList().contains(chain.number()))
+                .isPresent();
     }
 
     /** The starts in the record of {@code chain} that no other chain has taken over. */

@@ -63,12 +63,14 @@ class RandomExpiryTest {
         private void stepProduction() throws IOException {
             ModelChain before = production.getLast();
             if (random.nextInt(6) == 0 && before.end.getNumber() > 0) {
-                production.add(dest.beginAfter(before,
-                        pick(Source.RUNNING, Source.RESTARTED, Source.RESTORED)));
+                Source source = pick(Source.RUNNING, Source.RESTARTED, Source.RESTORED);
+                long sinceMillis = source == Source.RUNNING ? before.end.getTimeMillis() : 0;
+                long longestMillis = dest.chains.stream()
+                        .filter(chain -> chain.end.getTimeMillis() >= sinceMillis)
+                        .mapToLong(ModelChain::keepMillis).max().orElseThrow();
+                production.add(dest.beginAfter(before, source));
                 assertThat(production.getLast().keepMillis()).isBetween(before.keepMillis(),
-                        production.getLast().source == Source.RESTORED
-                                ? Long.MAX_VALUE
-                                : before.keepMillis());
+                        longestMillis);
             }
             ModelChain own = production.getLast();
             if (random.nextInt(6) == 0) {
