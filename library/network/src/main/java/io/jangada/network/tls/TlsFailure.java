@@ -28,6 +28,8 @@ public final class TlsFailure {
     /** Has etcd's text for this situation too: operators and their alerts search logs for it. */
     private static final String SEE_ITS_LOG = "see the other end's log for the reason (in etcd's words: remote"
             + " error: tls: bad certificate)";
+    /** Older JDKs try to decrypt the two bytes of an alert from a peer that gave up before it had the keys (JDK-8331682). */
+    private static final String UNREADABLE_ALERT = "AEAD cipher fragment (2)";
     private static final Pattern ALERT = Pattern.compile("fatal alert: (\\w+)");
     /**
      * The other end's alerts about this end's certificate. It never gives more details (RFC 8446,
@@ -70,7 +72,8 @@ public final class TlsFailure {
             return "the other end's certificate is not accepted: " + explained(last(cause));
         }
         String told = String.valueOf(last(cause).getMessage());
-        if (told.contains("user_canceled") || told.contains("close_notify during handshake")) {
+        if (told.contains("user_canceled") || told.contains("close_notify during handshake")
+                || told.contains(UNREADABLE_ALERT)) {
             return CLOSED;
         }
         return refusal(told).orElse("TLS failed: " + told);
