@@ -13,7 +13,6 @@
   <description>Tests the libraries with the oldest versions of Java and of their dependencies</description>
   <properties>
     <release.skip>true</release.skip>
-    <java17.skip>false</java17.skip>
     <excludedGroups/>
     <!-- With the bytecode verifier, which other tests skip. -->
     <test.jvm>-ea -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
