@@ -21,7 +21,7 @@
     <bouncycastle.version>1.78.1</bouncycastle.version>
     <grpc.oldest>1.82.0</grpc.oldest>
     <gson.version>2.11.0</gson.version>
-    <jctools.version>4.0.1</jctools.version>
+    <jctools.version>4.0.2</jctools.version>
     <junit.version>5.12.2</junit.version>
     <netty.version>4.1.135.Final</netty.version>
     <nimbus.version>9.37.3</nimbus.version>
