@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.jangada.mvcc.backend.Batch;
 import io.jangada.mvcc.backend.Table;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -47,6 +50,17 @@ final class TableOptionsTest {
                 Thread.sleep(10); // RocksDB does not say when its threads have merged the files.
                 backend.measure();
             }
+        }
+    }
+
+    /* RocksDB would ignore a misspelt or renamed option. */
+    @Test
+    void theProgramsRocksDbKnowsAllOptions(@TempDir Path directory) throws IOException {
+        RocksBackend.open(directory, RocksLimits.DEFAULT).close();
+
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "OPTIONS-*")) {
+            assertThat(files.iterator().next()).content().contains("uncache_aggressiveness=300",
+                    "bottommost_file_compaction_delay=3600", "deletion_trigger=1024");
         }
     }
 
