@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -208,6 +209,46 @@ class HostLifecycleTest {
 
                     assertThat(closed.await(2, TimeUnit.MINUTES)).isTrue();
                 });
+    }
+
+    /** Exits from an observer, which then waits for Spring's shutdown hook. */
+    static final class ExitingApplication {
+        static final int EXIT_CODE = 7;
+
+        public static void main(String[] arguments) {
+            var application = JangadaAutoConfigurationTest.member(Path.of(arguments[0]))
+                    .withBean(Phased.class, () -> new Phased(0)).withBean(Publishing.class);
+            application.run(context -> {
+                context.registerShutdownHook();
+                RaftNode<?> node = context.getBean(RaftNode.class);
+                node.addObserver(new RaftObserver() {
+                    @Override
+                    public void stopped(Optional<Throwable> failure) {
+                        System.exit(EXIT_CODE);
+                    }
+                });
+                var unusedStop = node.stop();
+                new CountDownLatch(1).await();
+            });
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void anObserverMayExitTheJvm() throws Exception {
+        Path log = directory.resolve("log");
+        Process application = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+                ExitingApplication.class.getName(), directory.resolve("data").toString())
+                .redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        try {
+            assertThat(application.waitFor(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(application.exitValue()).as(Files.readString(log))
+                    .isEqualTo(ExitingApplication.EXIT_CODE);
+        } finally {
+            application.destroyForcibly();
+        }
     }
 
     record Sender(RaftNode<Long> node) {}
