@@ -280,9 +280,10 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
-    /* Behind a balancer, a member's run outlasts the rollback of its VM. */
-    @Test
-    void revertedSourceKeepsItsNewChain() throws IOException {
+    /* Behind a balancer, a member's run outlasts the rollback of its VM. With enough writes, the source passes the end of chain 1. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 25})
+    void revertedSourceKeepsItsNewChain(int putCount) throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk older = source.copyDisk();
             putMany(20);
@@ -291,7 +292,7 @@ class RollbacksIT extends BackupScenario {
             for (int run : List.of(2, 1, 2, 1)) {
                 source.restart();
                 route.showRun(run);
-                source.put("again");
+                IntStream.range(0, run == 1 ? putCount : 1).forEach(i -> source.put("again"));
 
                 assertThat(backUp(route).getChain()).isEqualTo(2);
             }

@@ -30,8 +30,7 @@ record Candidates(List<Chain> chains, Side source) {
         Optional<Chain> newest = Optional.empty();
         for (Chain chain : chains.reversed()) {
             if (isOpen(chain)) {
-                if (hasRun(chain) || (!isOfADrill(chain)
-                        && Kinship.mayBeRollback(end(chain), Identities.present(source)))) {
+                if (hasRun(chain) || (!isOfADrill(chain) && mayBePast(chain))) {
                     return Optional.of(chain);
                 }
                 newest = newest.or(() -> Optional.of(chain));
@@ -40,15 +39,24 @@ record Candidates(List<Chain> chains, Side source) {
         return newest;
     }
 
-    /** The newest chain before {@code first} whose content the source has, although there is a {@code doubt} about the first one. */
+    /** The newest other chain whose content the source has, although there is a {@code doubt} about the {@code first} one. */
     Optional<Chain> fallback(Chain first, Doubt doubt, HistoryProof proof) throws IOException {
-        for (Chain chain : chains.subList(0, chains.indexOf(first)).reversed()) {
-            if (isOpen(chain) && chain.hasIntactEnd() && (hasRun(chain) || !isOfADrill(chain))
-                    && mayReturnTo(chain, doubt) && proof.doubtToAppend(chain).isEmpty()) {
+        for (Chain chain : chains.reversed()) {
+            // A source that has diverged from its run's chain was rolled back. So a newer chain that looks like a drill's can be its own.
+            boolean mayBeOwn = chain.number() < first.number()
+                    ? isOpen(chain) && (hasRun(chain) || !isOfADrill(chain))
+                    : chain.number() > first.number() && doubt.isDivergence() && isOpen(chain)
+                            && mayBePast(chain);
+            if (mayBeOwn && chain.hasIntactEnd() && mayReturnTo(chain, doubt)
+                    && proof.doubtToAppend(chain).isEmpty()) {
                 return Optional.of(chain);
             }
         }
         return Optional.empty();
+    }
+
+    private boolean mayBePast(Chain chain) throws IOException {
+        return Kinship.mayBeRollback(end(chain), Identities.present(source));
     }
 
     /* An idle drill's chain is a true past of production. But production has kept running beside it, and must keep its own chain. */
