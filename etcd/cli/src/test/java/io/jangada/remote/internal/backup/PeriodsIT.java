@@ -4,6 +4,7 @@ package io.jangada.remote.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.internal.BackupHeader;
+import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.migrate.Route;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which retention period a command without {@code --keep} applies, if DEST has several chains. */
 class PeriodsIT extends BackupScenario {
@@ -98,6 +100,25 @@ class PeriodsIT extends BackupScenario {
             assertWithoutKeep(route, 1, SHORT);
             leaveGap();
             assertWithoutKeep(route, 3, SHORT);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"manifest", "segment"})
+    void failingOldChainDoesNotStopTheBackup(String kind) throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            backUp(route);
+            leaveGap();
+            backUp(route);
+            site.inject(call -> {
+                if (call.method().equals("read") && call.name().startsWith(FileName.folder(1))
+                        && call.name().contains(kind)) {
+                    throw new IOException("Internal Server Error");
+                }
+            });
+            source.put("later");
+
+            assertWithoutKeep(route, 2, BackupSite.NEVER);
         }
     }
 

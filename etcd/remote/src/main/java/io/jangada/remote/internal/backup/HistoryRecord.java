@@ -11,9 +11,12 @@ import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.retention.ChainFacts;
 import io.jangada.remote.internal.retention.Inventory;
 import io.jangada.remote.internal.retention.Lineage;
+import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Decides which retention record this command writes into its segments. Thread-safe: one lock. */
@@ -59,15 +62,19 @@ final class HistoryRecord {
             progress.say(
                     "keeping all files, because the retention period cannot be read from the backup."
                             + " To set the period, restart this command with --keep");
+        } else if (settings.keep().isEmpty() && first.getRetention().getKeepMillis() > 0) {
+            progress.say("the new chain gets the retention period "
+                    + Coverage.periodText(first.getRetention().getKeepMillis())
+                    + " of an earlier chain. To choose the period, pass --keep");
         }
     }
 
-    /** Finds the period with which a chain continues after {@code last}. Blocks while it reads the chains. */
-    void resume(BackupHeader last, List<Chain> chains, Side source) throws IOException {
-        if (settings.keep().isPresent() || chains.size() == 1) {
+    /** Finds the period with which a chain continues after {@code last}. Blocks while it reads the end of each chain. */
+    void resume(BackupHeader last, List<Chain> chains, Side source) {
+        if (settings.keep().isPresent()) {
             return;
         }
-        Inventory inventory = Inventory.read(chains);
+        Inventory inventory = readEnds(chains);
         List<Long> sameRun = inventory.chains().stream()
                 .filter(chain -> source.hasRunSince(chain.end().getRunsList()))
                 .map(ChainFacts::number).toList();
@@ -76,6 +83,20 @@ final class HistoryRecord {
         synchronized (this) {
             raise = new Raise(last.getChain(), recorded, Math.max(recorded, inherited));
         }
+    }
+
+    /* The revisions wait for this, so it reads no manifest, and an old chain's failure does not stop it. */
+    private Inventory readEnds(List<Chain> chains) {
+        List<ChainFacts> ends = new ArrayList<>();
+        for (Chain chain : chains) {
+            try {
+                chain.last().ifPresent(last -> ends.add(ChainFacts.of(last.header())));
+            } catch (IOException failed) {
+                progress.say("warning: ignoring the retention period of backup chain "
+                        + chain.number() + ": " + FileErrors.message(failed));
+            }
+        }
+        return new Inventory(ends, Map.of());
     }
 
     /** Updates the record in {@code next}, which is a copy of the last segment's header with the next number. */
@@ -96,7 +117,10 @@ final class HistoryRecord {
         }
         if (chain.hasPeriod() && wanted != recorded) {
             notice("changing the retention period from " + Coverage.periodText(recorded) + " to "
-                    + Coverage.periodText(wanted));
+                    + Coverage.periodText(wanted)
+                    + (settings.keep().isPresent()
+                            ? ""
+                            : ", which another chain in DEST has. To choose the period, pass --keep"));
         }
         return wanted;
     }

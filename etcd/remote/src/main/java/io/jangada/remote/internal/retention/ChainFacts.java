@@ -34,6 +34,10 @@ public record ChainFacts(BackupHeader end, List<BackupHeader> snapshots, Set<Lon
         return end.getChain();
     }
 
+    long endMillis() {
+        return end.getTimeMillis();
+    }
+
     /** Whether the chain's last writer has recorded its retention period. */
     public boolean hasPeriod() {
         return hasCurrentRecord() && end.getRetention().getKeepMillis() > 0;

@@ -69,10 +69,13 @@ public final class Lineage {
      */
     public long inheritedKeepMillis(List<Long> sameRun) {
         Optional<ChainFacts> own = sameRun.stream().max(Long::compare).flatMap(inventory::chain);
-        long sinceMillis = own.map(chain -> chain.end().getTimeMillis()).orElse(0L);
-        // A restore with another token changes the cluster ID.
-        Stream<ChainFacts> others = (chains.isEmpty() ? inventory.chains() : chains).stream()
-                .filter(chain -> chain.end().getTimeMillis() >= sinceMillis && !isReplaced(chain));
+        long sinceMillis = own.map(ChainFacts::endMillis).orElse(0L);
+        // A restore can change the cluster ID, and a later one can bring it back.
+        long newestMillis = chains.stream().mapToLong(ChainFacts::endMillis).max().orElse(0);
+        Stream<ChainFacts> others = inventory.chains().stream()
+                .filter(chain -> chains.contains(chain)
+                        ? chain.endMillis() >= sinceMillis && !isReplaced(chain)
+                        : chain.endMillis() >= newestMillis);
         List<ChainFacts> candidates = Stream.concat(own.stream(), others).toList();
         return candidates.stream()
                 .allMatch(chain -> chain.end().getRetention().getKeepMillis() == 0)
@@ -131,7 +134,7 @@ public final class Lineage {
     /* Release 0.5.0 has recorded no ancestry. */
     private boolean followsInTime(long number, ChainFacts next) {
         long startMillis = next.snapshots().stream().findFirst().orElse(next.end()).getTimeMillis();
-        return inventory.chain(number).map(chain -> chain.end().getTimeMillis() <= startMillis)
+        return inventory.chain(number).map(chain -> chain.endMillis() <= startMillis)
                 .orElse(true);
     }
 

@@ -71,6 +71,15 @@ class ChainExpiryTest {
     }
 
     @Test
+    void formerClusterIdKeepsTheRaisedPeriod() throws IOException {
+        ModelChain elsewhere = dest.beginAfter(first, Source.OTHER_CLUSTER);
+        elsewhere.keep(100);
+        elsewhere.run(1);
+        assertThat(dest.beginAfter(first, Source.RESTORED).keepMillis())
+                .isEqualTo(elsewhere.keepMillis());
+    }
+
+    @Test
     void pruningByTheOlderReleaseIsNoLoss() {
         first.end.setNumber(21);
         dest.delete(1, 18);
