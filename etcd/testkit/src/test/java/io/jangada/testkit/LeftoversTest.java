@@ -11,6 +11,7 @@ import io.jangada.testkit.raft.RaftCluster;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -61,7 +62,7 @@ class LeftoversTest {
     }
 
     private static Set<Thread> threads() {
-        return Thread.getAllStackTraces().keySet();
+        return new HashSet<>(Thread.getAllStackTraces().keySet());
     }
 
     private static List<String> threadsBeside(Set<Thread> before) {
