@@ -7,13 +7,15 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.migrate.Route;
+import io.jangada.remote.internal.reader.Side;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which retention period a command without {@code --keep} applies, if DEST has several chains. */
 class PeriodsIT extends BackupScenario {
@@ -104,21 +106,60 @@ class PeriodsIT extends BackupScenario {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"manifest", "segment"})
-    void failingOldChainDoesNotStopTheBackup(String kind) throws IOException {
+    @CsvSource({"manifest, false", "segment, false", "segment, true"})
+    void failingOldChainDoesNotStopTheBackup(String kind, boolean hangs) throws IOException {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             backUp(route);
             leaveGap();
             backUp(route);
-            site.inject(call -> {
+            site.omitKeep();
+            source.restart();
+            route.showRun(2);
+            source.put("later");
+
+            site.start(List.of(route.endpoint()), call -> {
                 if (call.method().equals("read") && call.name().startsWith(FileName.folder(1))
                         && call.name().contains(kind)) {
+                    if (hangs) {
+                        answer.join();
+                    }
                     throw new IOException("Internal Server Error");
                 }
             });
-            source.put("later");
 
-            assertWithoutKeep(route, 2, BackupSite.NEVER);
+            assertThat(site.settle(member).getChain()).isEqualTo(2);
+        } finally {
+            answer.complete(null);
+        }
+    }
+
+    /* Production was rolled back, and writes chain 2. Somebody backs up a copy of its old disk. */
+    @Test
+    void copyOfAnOldDiskShortensNoPeriodBesideAWriter() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            ModelledSource.Disk older = source.copyDisk();
+            source.put("undone");
+            backUp(route);
+            ModelledSource.Disk copy = source.copyDisk();
+            source.startOn(older);
+            source.put("other");
+            route.showRun(2);
+            Side production = route.side();
+            assertThat(backUp(route).getChain()).isEqualTo(2);
+            try (SteppedRecorder writer = new SteppedRecorder(site, production,
+                    Duration.ofHours(1))) {
+                source.put("live");
+                writer.round();
+            }
+            source.startOn(copy);
+            route.showRun(3);
+            site.schedule(BackupSite.NEVER, SHORT);
+
+            BackupHeader end = backUp(route);
+
+            assertThat(end.getChain()).isOne();
+            assertThat(end.getRetention().getKeepMillis()).isEqualTo(BackupSite.NEVER.toMillis());
         }
     }
 

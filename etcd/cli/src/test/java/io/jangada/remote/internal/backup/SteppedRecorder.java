@@ -24,7 +24,7 @@ final class SteppedRecorder implements AutoCloseable {
     /** Written by the test; also read by the upkeep's thread. */
     private volatile FaultyDestination.Fault fault = FaultyDestination.Fault.NONE;
 
-    /** Continues chain 1 as a new command does. */
+    /** Continues the newest chain as a new command does. */
     SteppedRecorder(BackupSite site, OneMember member, Duration keep) throws IOException {
         this(site, member.side(), keep);
     }
@@ -41,7 +41,8 @@ final class SteppedRecorder implements AutoCloseable {
                 new BackupStatus());
         this.side = side;
         upkeep = new Upkeep(job);
-        recorder = new Recorder(job, side, upkeep, site.files.chain(1, 0).last().orElseThrow());
+        recorder = new Recorder(job, side, upkeep,
+                site.files.chains().getLast().last().orElseThrow());
         recorder.yieldToLiveWriter();
         recorder.follow();
         observer = new Observer(job, side, recorder.tip());

@@ -3,6 +3,7 @@ package io.jangada.remote.internal.backup;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.Chain;
+import io.jangada.remote.internal.chain.ReadableEnds;
 import io.jangada.remote.internal.chain.Segment;
 import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.identity.Doubt;
@@ -61,15 +62,12 @@ record Candidates(List<Chain> chains, Side source) {
 
     /* An idle drill's chain is a true past of production. But production has kept running beside it, and must keep its own chain. */
     private boolean isOfADrill(Chain chain) throws IOException {
-        for (Chain earlier : chains) {
-            boolean hasKeptRunning = hasRun(earlier)
-                    && source.revision() >= end(earlier).getRevision();
-            if (earlier.number() <= end(chain).getDivergedChain() && hasKeptRunning
-                    && isBehind(end(chain), end(earlier))) {
-                return true;
-            }
-        }
-        return false;
+        BackupHeader end = end(chain);
+        List<Chain> diverged = chains.stream()
+                .filter(earlier -> earlier.number() <= end.getDivergedChain()).toList();
+        return ReadableEnds.of(diverged).stream()
+                .anyMatch(earlier -> source.hasRunSince(earlier.getRunsList())
+                        && source.revision() >= earlier.getRevision() && isBehind(end, earlier));
     }
 
     /* Production's own later chains inherit the mark of a drill's divergence. So only the revision and the log count here. */

@@ -5,16 +5,15 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupStart;
 import io.jangada.remote.internal.chain.Chain;
 import io.jangada.remote.internal.chain.DamagedFileException;
+import io.jangada.remote.internal.chain.ReadableEnds;
 import io.jangada.remote.internal.reader.Progress;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.retention.ChainFacts;
 import io.jangada.remote.internal.retention.Inventory;
 import io.jangada.remote.internal.retention.Lineage;
-import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,12 +68,32 @@ final class HistoryRecord {
         }
     }
 
-    /** Finds the period with which a chain continues after {@code last}. Blocks while it reads the end of each chain. */
-    void resume(BackupHeader last, List<Chain> chains, Side source) {
-        if (settings.keep().isPresent()) {
-            return;
+    /** Decides the period with which a chain continues after {@code last}. Blocks while it reads the ends of the other chains. */
+    void resume(BackupHeader last, List<Chain> chains, Side source) throws IOException {
+        if (settings.keep().isEmpty()) {
+            findLongerPeriod(last, chains, source);
+        } else if (hasLiveSuccessor(last, chains)) {
+            stoodBy(); // The source may be a copy of old disks, and this chain production's past.
         }
-        Inventory inventory = readEnds(chains);
+    }
+
+    private boolean hasLiveSuccessor(BackupHeader last, List<Chain> chains) throws IOException {
+        List<Chain> newer = chains.stream().filter(chain -> chain.number() > last.getChain())
+                .toList();
+        return ReadableEnds.of(newer).stream()
+                .anyMatch(end -> end.getCluster() == last.getCluster()
+                        && !new Takeover(end, settings.clock().millis(), settings).isDue());
+    }
+
+    private void findLongerPeriod(BackupHeader last, List<Chain> chains, Side source)
+            throws IOException {
+        Inventory inventory = new Inventory(
+                ReadableEnds.of(chains).stream().map(ChainFacts::of).toList(), Map.of());
+        chains.stream().map(Chain::number).filter(number -> inventory.chain(number).isEmpty())
+                .forEach(number -> progress
+                        .say("warning: ignoring the retention period of backup chain "
+                                + number
+                                + ", which cannot be read now. To choose the period, pass --keep"));
         List<Long> sameRun = inventory.chains().stream()
                 .filter(chain -> source.hasRunSince(chain.end().getRunsList()))
                 .map(ChainFacts::number).toList();
@@ -83,20 +102,6 @@ final class HistoryRecord {
         synchronized (this) {
             raise = new Raise(last.getChain(), recorded, Math.max(recorded, inherited));
         }
-    }
-
-    /* The revisions wait for this, so it reads no manifest, and an old chain's failure does not stop it. */
-    private Inventory readEnds(List<Chain> chains) {
-        List<ChainFacts> ends = new ArrayList<>();
-        for (Chain chain : chains) {
-            try {
-                chain.last().ifPresent(last -> ends.add(ChainFacts.of(last.header())));
-            } catch (IOException failed) {
-                progress.say("warning: ignoring the retention period of backup chain "
-                        + chain.number() + ": " + FileErrors.message(failed));
-            }
-        }
-        return new Inventory(ends, Map.of());
     }
 
     /** Updates the record in {@code next}, which is a copy of the last segment's header with the next number. */
@@ -120,7 +125,7 @@ final class HistoryRecord {
                     + Coverage.periodText(wanted)
                     + (settings.keep().isPresent()
                             ? ""
-                            : ", which another chain in DEST has. To choose the period, pass --keep"));
+                            : ", because another chain in DEST may need it. To choose the period, pass --keep"));
         }
         return wanted;
     }

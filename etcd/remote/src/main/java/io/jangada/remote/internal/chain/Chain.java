@@ -41,6 +41,18 @@ public final class Chain {
         segments = numbers(Kind.SEGMENT);
     }
 
+    /** A chain with the same knowledge, for another thread. */
+    Chain copy() {
+        Chain copy = new Chain(store, number, sizes);
+        copy.learnFrom(this);
+        return copy;
+    }
+
+    void learnFrom(Chain other) {
+        links.putAll(other.links);
+        damage.putAll(other.damage);
+    }
+
     public long number() {
         return number;
     }
