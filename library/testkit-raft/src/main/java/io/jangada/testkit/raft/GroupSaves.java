@@ -6,24 +6,26 @@ import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds data that a group's {@code DirectoryState} never saves. A member's own instance would still have that data after a load. So this
- * class keeps the group's first commands and some saves between them, whichever member applies them. At the end of the test, a new instance
- * loads each save, and applies the later commands. For one thread.
+ * class keeps the group's first commands, whichever member applies them. At the end of the test, new instances apply them again in turn.
+ * Each one gets the state from a save of the one before. For one thread.
  */
 final class GroupSaves {
+    /** A save can take long. So after this many commands, an instance applies {@link #LONG_TURN} commands instead of one. */
+    private static final int SHORT_TURNS = 32;
+    private static final int LONG_TURN = 8;
+
     private final List<AppliedCommand> commands = new ArrayList<>();
-    /** By the number of commands before them. */
-    private final NavigableMap<Integer, DirectoryProbe.Sample> saves = new TreeMap<>();
+    /** The state before the first command; null stands for the empty one. */
+    private DirectoryProbe.@Nullable Sample start;
+    private boolean hasTriedStart;
     /** The state that has exactly the recorded commands; null if there may be none. */
     private @Nullable DirectoryProbe foremost;
     private long lastIndex;
-    private int dueCount;
     private boolean hasSaved;
     private @Nullable Throwable saveFailure;
 
@@ -52,27 +54,19 @@ final class GroupSaves {
         saveFailure = failure;
     }
 
-    boolean isDue() {
-        return commands.size() >= dueCount;
+    boolean needsStart() {
+        return commands.isEmpty() && !hasTriedStart;
     }
 
-    /** If a save is due, call this for each serving member, between two tasks of the cluster. */
-    void maybeSave(DirectoryProbe state) throws IOException {
-        if (commands.isEmpty() || state.equals(foremost)) {
-            dueCount = Math.max(1, 2 * commands.size());
-            state.save(VirtualHosts.WAIT_MAX, () -> {})
-                    .ifPresent(sample -> saves.put(commands.size(), sample));
-        }
+    /** Call this between two tasks of the cluster. */
+    void saveStart(DirectoryProbe state) throws IOException {
+        hasTriedStart = true;
+        start = state.save(VirtualHosts.WAIT_MAX, () -> {}).orElse(null);
     }
 
     /** Whether {@link #check} will ask for new instances. */
     boolean needsInstances() {
-        return !checked().isEmpty();
-    }
-
-    /* The saves that have commands before and after them. */
-    private NavigableMap<Integer, DirectoryProbe.Sample> checked() {
-        return saves.subMap(0, false, commands.size(), false);
+        return commands.size() > 1;
     }
 
     /** Throws if no save has succeeded, or a new instance lacks something after a load. */
@@ -84,49 +78,53 @@ final class GroupSaves {
                             + saveFailure,
                     saveFailure);
         }
-        for (var save : checked().entrySet()) {
-            Optional<DirectoryProbe> state = instances.load(save.getValue());
-            if (state.isEmpty()) {
-                return;
-            }
-            Optional<String> difference = replay(state.get(), save.getKey());
-            if (difference.isPresent()) {
-                if (differsFromTheStart(instances)) {
-                    return;
-                }
-                throw new IOException("after load() into a new instance, " + difference.get()
-                        + ". save() must write the whole state, and load() must read all of it");
-            }
+        Optional<String> difference = needsInstances() ? replay(instances, true) : Optional.empty();
+        if (difference.isEmpty()) {
+            return;
         }
+        // The factory may create another version by now, or the test may set up each instance later. That is no fault of the saves.
+        Optional<String> withoutSaves = replay(instances, false);
+        if (withoutSaves.isEmpty()) {
+            throw new IOException("after load() into a new instance, " + difference.get()
+                    + ". save() must write the whole state, and load() must read all of it");
+        }
+        NewInstances.warnUnchecked(
+                "a new instance differs even if it applies all commands: " + withoutSaves.get());
     }
 
-    /* The factory may create another version by now, or the test may set up each instance later. That is no fault of the saves. */
-    private boolean differsFromTheStart(NewInstances<?> instances) throws IOException {
-        Optional<String> difference = instances.load(saves.get(0))
-                .flatMap(control -> replay(control, 0));
-        difference.ifPresent(found -> NewInstances
-                .warnUnchecked("a new instance differs even if it applies all commands: " + found));
-        return difference.isPresent();
-    }
-
-    private Optional<String> replay(DirectoryProbe state, int from) {
-        for (AppliedCommand first : commands.subList(from, commands.size())) {
-            try {
-                Optional<String> difference = first.replay(state);
-                if (difference.isPresent()) {
-                    return difference;
-                }
-            } catch (IOException | RuntimeException | AssertionError own) {
-                return Optional
-                        .of("the command at index " + first.command().index() + " throws " + own);
+    /* Describes the first result that differs. */
+    private Optional<String> replay(NewInstances<?> instances, boolean takesTurns)
+            throws IOException {
+        Optional<DirectoryProbe> state = instances.begin(start);
+        for (int i = 0; i < commands.size() && state.isPresent(); i++) {
+            Optional<String> difference = replay(commands.get(i), state.get());
+            if (difference.isPresent()) {
+                return difference;
+            }
+            int count = i + 1;
+            if (takesTurns && count < commands.size()
+                    && (count <= SHORT_TURNS || count % LONG_TURN == 0)) {
+                state = instances.takeOver(state.get());
             }
         }
         return Optional.empty();
     }
 
+    private static Optional<String> replay(AppliedCommand first, DirectoryProbe state) {
+        try {
+            return first.replay(state);
+        } catch (IOException | RuntimeException | AssertionError own) {
+            return Optional
+                    .of("the command at index " + first.command().index() + " throws " + own);
+        }
+    }
+
     void stop() {
-        saves.values().forEach(DirectoryProbe.Sample::delete);
-        saves.clear();
+        if (start != null) {
+            start.delete();
+            start = null;
+        }
+        commands.clear();
         saveFailure = null;
     }
 }

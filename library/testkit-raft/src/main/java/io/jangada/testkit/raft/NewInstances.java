@@ -6,56 +6,88 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Further instances of one member's {@code DirectoryState}, once the member has stopped. They may share their files with its own instance,
- * which the test may still have open. So they leave the member's last state behind. For one thread.
+ * Further instances of a group's {@code DirectoryState}, once its members have stopped. The factory gets IDs that no member has, so that
+ * it gives them their own files. For one thread.
  */
 final class NewInstances<S> implements Closeable {
     private static final Logger LOGGER = System.getLogger(RaftCluster.class.getName());
+    private static final long FIRST_ID = 1_001;
+    /** An open database is costly. So beyond this many that the cluster may not close, the oldest takes another turn. */
+    private static final int UNCLOSED_MAX = 7;
+
+    private record Instance<S>(S state, DirectoryProbe probe) {}
 
     private final TestStates<?, S> states;
-    private final long member;
-    /** Both are null if the member did not run at the end. */
-    private final @Nullable DirectoryProbe own;
+    /** The group's last state; null if no member ran at the end. */
     private final DirectoryProbe.@Nullable Sample last;
-    /** The open instance that has last loaded a save; null as long as no file was touched. */
-    private @Nullable DirectoryProbe current;
-    private @Nullable S open;
+    /** The one that has waited longest comes first. */
+    private final Deque<Instance<S>> open = new ArrayDeque<>();
+    private long nextId = FIRST_ID;
 
-    NewInstances(TestStates<?, S> states, long member, @Nullable DirectoryProbe own,
-            DirectoryProbe.@Nullable Sample last) {
+    NewInstances(TestStates<?, S> states, DirectoryProbe.@Nullable Sample last) {
         this.states = states;
-        this.member = member;
-        this.own = own;
         this.last = last;
     }
 
-    /**
-     * Loads {@code save} into a new instance; null stands for the empty state. Returns nothing if the factory has only one instance, or
-     * if an open one may be in the way.
-     */
-    Optional<DirectoryProbe> load(DirectoryProbe.@Nullable Sample save) throws IOException {
-        closeInstance();
+    /** Loads {@code start} into a new instance; null stands for the empty state. Returns nothing if there can be no such instance. */
+    Optional<DirectoryProbe> begin(DirectoryProbe.@Nullable Sample start) throws IOException {
+        // The factory of a single member may use one directory for all instances.
+        if (!states.hasSeveralMembers() && (!states.closes() || last == null)) {
+            warnUnchecked(
+                    "the group has only one member. Start two, or call RaftCluster.closeStates and leave the member running");
+            return Optional.empty();
+        }
+        return load(start, false);
+    }
+
+    /** The next instance, which has loaded a save of {@code current}. If that cannot save, it stays. */
+    Optional<DirectoryProbe> takeOver(DirectoryProbe current) throws IOException {
+        Optional<DirectoryProbe.Sample> save = current.save(VirtualHosts.WAIT_MAX, () -> {});
         try {
-            Optional<S> created = states.createAnother(member);
-            open = created.orElse(null);
-            Optional<DirectoryProbe> state = created.flatMap(states::probe);
-            if (state.isPresent()) {
-                current = current == null && !states.closes() ? own : current;
-                state.get().load(save);
-                current = state.get();
-            }
-            return state;
+            return save.isEmpty()
+                    ? Optional.of(current)
+                    : load(save.get(), open.size() >= UNCLOSED_MAX
+                            && open.getFirst().state() instanceof AutoCloseable);
+        } finally {
+            save.ifPresent(DirectoryProbe.Sample::delete);
+        }
+    }
+
+    private Optional<DirectoryProbe> load(DirectoryProbe.@Nullable Sample save, boolean reuses)
+            throws IOException {
+        closeIfAllowed();
+        Optional<Instance<S>> next = reuses ? Optional.of(open.remove()) : create();
+        if (next.isEmpty()) {
+            return Optional.empty();
+        }
+        open.add(next.get());
+        try {
+            next.get().probe().load(save);
+            return Optional.of(next.get().probe());
         } catch (IOException | RuntimeException | AssertionError refused) {
             if (states.closes()) {
                 throw new IOException("a new instance cannot load a save: " + refused, refused);
             }
             warnUnchecked(
-                    "a new instance cannot load a save. If the old one holds a lock, call RaftCluster.closeStates. Cause: "
+                    "a new instance cannot load a save. If an old one holds a lock, call RaftCluster.closeStates. Cause: "
                             + refused);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Instance<S>> create() {
+        long id = nextId++;
+        try {
+            return states.createAnother(id).flatMap(
+                    state -> states.probe(state).map(probe -> new Instance<>(state, probe)));
+        } catch (RuntimeException | AssertionError refused) {
+            warnUnchecked("the factory has failed for the member ID " + id + ": " + refused);
             return Optional.empty();
         }
     }
@@ -66,16 +98,24 @@ final class NewInstances<S> implements Closeable {
                         + reason);
     }
 
-    /** Puts the member's last state back. */
+    /** Leaves the group's last state in each instance, because the test may have collected them. */
     @Override
-    public void close() throws IOException {
+    public void close() {
         try {
-            if (current != null && last != null) {
-                current.load(last);
+            if (last != null) {
+                open.forEach(instance -> loadLast(instance.probe()));
             }
         } finally {
             discard();
-            closeInstance();
+            closeIfAllowed();
+        }
+    }
+
+    private void loadLast(DirectoryProbe instance) {
+        try {
+            instance.load(last);
+        } catch (IOException | RuntimeException | AssertionError refused) {
+            LOGGER.log(Level.DEBUG, "a new instance cannot load the last state", refused);
         }
     }
 
@@ -85,11 +125,9 @@ final class NewInstances<S> implements Closeable {
         }
     }
 
-    private void closeInstance() {
-        if (open != null && states.closes()) {
-            current = null;
-            states.close(open);
+    private void closeIfAllowed() {
+        while (states.closes() && !open.isEmpty()) {
+            states.close(open.remove().state());
         }
-        open = null;
     }
 }

@@ -310,7 +310,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
     /**
      * Ends the checks of this group's {@link io.jangada.raftnode.DirectoryState}s, for a test that counts their calls. Those checks let each
      * state save a few times. At {@link #close}, they load these saves and apply up to 128 commands again, so close your storage afterwards.
-     * They also take up to eight further states from your factory, and fail if no save has succeeded.
+     * They also take further states from your factory, with member IDs from 1,001 on, and fail if no save has succeeded.
      */
     public void stopCheckingSaves() {
         group.stopCheckingSaves();

@@ -72,8 +72,8 @@ final class SaveChecks implements DirectoryProbe.Listener {
             dueCount = Math.max(1, 2 * commandCount);
             run(() -> save(List.of()));
         }
-        if (group.isDue() && isServing()) {
-            run(() -> group.maybeSave(requireNonNull(state)));
+        if (group.needsStart() && isServing()) {
+            run(() -> group.saveStart(requireNonNull(state)));
         }
     }
 
@@ -84,8 +84,7 @@ final class SaveChecks implements DirectoryProbe.Listener {
             run(() -> requireNonNull(state).save(VirtualHosts.WAIT_MAX, () -> {})
                     .ifPresent(last::add));
         }
-        return new NewInstances<>(states, node.status().memberId(), state,
-                last.isEmpty() ? null : last.get(0));
+        return new NewInstances<>(states, last.isEmpty() ? null : last.get(0));
     }
 
     private boolean isServing() {

@@ -36,6 +36,10 @@ final class TestStates<R, S> {
                 .filter(state -> started.values().stream().noneMatch(old -> old == state));
     }
 
+    boolean hasSeveralMembers() {
+        return started.size() > 1;
+    }
+
     StateMachine<R> machine(S state) {
         return machines.apply(state);
     }

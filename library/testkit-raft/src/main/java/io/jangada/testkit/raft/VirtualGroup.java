@@ -35,9 +35,8 @@ final class VirtualGroup<R, S> {
     /** The mistakes that showed when a member ended. The next waiting call throws the first one. */
     private final List<AssertionError> mistakes = new ArrayList<>();
     private final GroupSaves saves = new GroupSaves();
-    /** For a member that ran at the end, or else for the last one that has ended. */
+    /** Null unless a member ran at the end. */
     private @Nullable NewInstances<S> successors;
-    private long lastEnded;
     private @Nullable AssertionError closeFailure;
     private boolean checksSaves = true;
 
@@ -78,7 +77,6 @@ final class VirtualGroup<R, S> {
         if (gone != null) {
             CompletableFuture<?> unusedEnd = gone.node().stop();
             gone.saves().end().ifPresent(mistakes::add);
-            lastEnded = member;
             maybeClose(gone);
         }
         history.forget(member);
@@ -166,7 +164,7 @@ final class VirtualGroup<R, S> {
             return;
         }
         NewInstances<S> instances = successors == null
-                ? new NewInstances<>(states, lastEnded, null, null)
+                ? new NewInstances<>(states, null)
                 : successors;
         successors = null;
         try (instances) {

@@ -3,6 +3,7 @@ package io.jangada.testkit.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.DirectoryState;
@@ -12,18 +13,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The checks that need a new instance of the state. */
@@ -160,14 +166,55 @@ class GroupSavesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, 4", "5, 8", "9, 16", "20, 30", "31, 32", "65, 100"})
+    void fieldThatIsNeverSavedFailsWhereverItIsWritten(int written, int read) {
+        assertThatThrownBy(() -> {
+            try (var cluster = RaftCluster.<Boolean, Names>start(3, 1, Forgetful::new,
+                    DirectoryStateMachine::new)) {
+                cluster.closeStates();
+                for (int i = 1; i <= read; i++) {
+                    cluster.propose(Bytes.utf8(i == written ? "+a" : i == read ? "a" : "b"));
+                }
+            }
+        }).hasMessageContaining("into a new instance, the command");
+    }
+
     @Test
-    void lockedStateIsCheckedOnlyIfTheClusterMayCloseIt() {
-        test(Locking::new, cluster -> {});
+    void newInstancesGetTheirOwnLocks() {
+        assertThatThrownBy(() -> test(Locking::new, cluster -> {}))
+                .hasMessageContaining("into a new instance, the command");
         locks.clear();
 
         assertThatThrownBy(() -> test(Locking::new, RaftCluster::closeStates))
                 .hasMessageContaining("into a new instance, the command");
         assertThat(locks).isEmpty();
+    }
+
+    @Test
+    void fewInstancesStayOpenAndAllHaveTheLastState() {
+        try (var cluster = RaftCluster.<Boolean, Names>start(3, 1, Names::new,
+                DirectoryStateMachine::new)) {
+            for (int i = 0; i < 200; i++) {
+                cluster.propose(Bytes.utf8("+" + i));
+            }
+            cluster.runFor(Duration.ofSeconds(1));
+        }
+
+        assertThat(created).hasSize(3 + 7).allMatch(state -> state.names.size() == 200);
+    }
+
+    @Test
+    void stoppedMembersKeepTheirStates() {
+        Map<Long, Names> byId = new HashMap<>();
+
+        test(member -> byId.compute(member, (id, old) -> new Names()), cluster -> {
+            cluster.runFor(Duration.ofSeconds(1));
+            LongStream.rangeClosed(1, 3).forEach(cluster::stop);
+        });
+
+        assertThat(List.of(byId.get(1L), byId.get(2L), byId.get(3L)))
+                .isEqualTo(created.subList(0, 3));
     }
 
     @Test
@@ -207,25 +254,34 @@ class GroupSavesTest {
         assertThat(created).hasSizeGreaterThan(3);
     }
 
-    /* The second instance deletes the first one's files before it finds the lock. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void sharedFilesEndWithTheLastState(boolean isLocked, @TempDir Path home) {
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void filesOfASingleMemberEndWithItsLastState(boolean closes, boolean stops,
+            @TempDir Path home) {
         Path file = home.resolve("live");
         try (var cluster = RaftCluster.<Boolean, Names>start(1, 1, () -> new Names() {
             @Override
             public void load(Path directory) throws IOException {
-                Files.deleteIfExists(file);
-                if (isLocked && created.indexOf(this) > 0) {
-                    throw new IOException("locked");
-                }
                 super.load(directory);
                 Files.writeString(file, names.toString());
             }
+
+            @Override
+            public Boolean apply(Bytes command) {
+                Boolean result = super.apply(command);
+                assertDoesNotThrow(() -> Files.writeString(file, names.toString()));
+                return result;
+            }
         }, DirectoryStateMachine::new)) {
-            List.of("+a", "+b", "+c").forEach(command -> cluster.propose(Bytes.utf8(command)));
+            if (closes) {
+                cluster.closeStates();
+            }
+            IntStream.range(0, 200).forEach(i -> cluster.propose(Bytes.utf8("+" + i / 199)));
+            if (stops) {
+                cluster.stop(1);
+            }
         }
 
-        assertThat(file).hasContent("[a, b, c]");
+        assertThat(file).hasContent("[0, 1]");
     }
 }
