@@ -77,6 +77,7 @@ final class HostLifecycle
         if (lateUsers.isEmpty()) {
             shutdown.run();
         } else {
+            beans.destroyAfterUsers(HostShutdown.class);
             LOGGER.log(Level.INFO,
                     "delaying the shutdown of the Raft member until Spring has destroyed these"
                             + " beans, whose destroy methods may still need the member: {0}",

@@ -11,9 +11,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.beans.factory.DisposableBean;
 
 /** Closes the host, and waits for the last call of its state machines. Spring closes their beans next. Thread-safe. */
-final class HostShutdown {
+final class HostShutdown implements DisposableBean {
     private static final Logger LOGGER = System.getLogger(HostShutdown.class.getName());
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
     private static final Duration STEP = Duration.ofSeconds(5);
@@ -23,6 +24,11 @@ final class HostShutdown {
 
     HostShutdown(RaftHost host) {
         this.host = host;
+    }
+
+    @Override
+    public void destroy() {
+        run();
     }
 
     /** Only the first call waits. */

@@ -4,6 +4,7 @@ package io.jangada.spring;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,10 +36,22 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
         return users().stream().filter(this::hasDestroyMethod).toList();
     }
 
+    /** Makes Spring destroy the bean of this type after the member's users, and before all other beans: any of them may be a state. */
+    void destroyAfterUsers(Class<?> type) {
+        Set<String> users = users();
+        Set<String> dependents = reached(RaftHost.class, factory::getDependentBeans);
+        for (String own : names(type)) {
+            users.forEach(user -> factory.registerDependentBean(own, user));
+            Arrays.stream(factory.getSingletonNames()).filter(name -> !dependents.contains(name))
+                    .forEach(other -> factory.registerDependentBean(other, own));
+        }
+    }
+
     private Set<String> users() {
         Set<String> users = reached(RaftHost.class, factory::getDependentBeans);
         users.removeAll(names(RunningGroup.class));
         users.removeAll(names(HostLifecycle.class));
+        users.removeAll(names(HostShutdown.class));
         return users;
     }
 

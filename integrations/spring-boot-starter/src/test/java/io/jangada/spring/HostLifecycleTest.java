@@ -189,6 +189,41 @@ class HostLifecycleTest {
         assertThat(database.hasSavedWhileOpen).isTrue();
     }
 
+    /** Starts its own group. Spring would destroy the database first, because it is the later bean. */
+    static final class Shards implements AutoCloseable {
+        final RaftNode<Long> node;
+        boolean hasClosedWhileRunning;
+
+        Shards(RaftHost host, JangadaProperties properties, SlowDatabase database)
+                throws IOException {
+            node = host.start(properties.groupBuilder().build(),
+                    new DirectoryStateMachine<>(database));
+        }
+
+        @Override
+        public void close() {
+            hasClosedWhileRunning = !node.status().stopped();
+        }
+    }
+
+    @Test
+    void theStateOfAnOwnGroupStaysOpenAfterALateUser() {
+        SlowDatabase database = new SlowDatabase();
+        List<Shards> groups = new ArrayList<>();
+
+        member().withBean(Shards.class).withBean(SlowDatabase.class, () -> database)
+                .run(context -> {
+                    groups.add(context.getBean(Shards.class));
+                    propose(groups.get(0).node);
+                    var unusedSave = groups.get(0).node.takeSnapshot();
+                    database.saving.await();
+                });
+
+        assertThat(groups.get(0).hasClosedWhileRunning).isTrue();
+        assertThat(database.closed.getCount()).isZero();
+        assertThat(database.hasSavedWhileOpen).isTrue();
+    }
+
     /* The host waits for the observer, so the observer must not wait for the host. */
     @Test
     void anObserverMayCloseTheContext() {
