@@ -244,6 +244,7 @@ final class Acceptor {
      */
     static boolean isProbe(String reason) {
         return reason.equals(Connection.CLOSED_BY_OTHER) || reason.equals(TlsFailure.CLOSED)
+                || reason.equals(TlsFailure.ABORTED)
                 || reason.contains("Connection reset") || reason.contains("Broken pipe");
     }
 

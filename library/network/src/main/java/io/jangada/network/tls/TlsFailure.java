@@ -24,6 +24,9 @@ public final class TlsFailure {
      */
     public static final String CLOSED = "the other end closed the connection in the TLS handshake";
 
+    /** The reason if the other end has sent an alert that this JDK cannot read. It may have given up, or refused the certificate. */
+    public static final String ABORTED = "the other end aborted the TLS handshake; it may not trust this end's certificate";
+
     private static final int CAUSES_MAX = 16;
     /** Has etcd's text for this situation too: operators and their alerts search logs for it. */
     private static final String SEE_ITS_LOG = "see the other end's log for the reason (in etcd's words: remote"
@@ -72,9 +75,11 @@ public final class TlsFailure {
             return "the other end's certificate is not accepted: " + explained(last(cause));
         }
         String told = String.valueOf(last(cause).getMessage());
-        if (told.contains("user_canceled") || told.contains("close_notify during handshake")
-                || told.contains(UNREADABLE_ALERT)) {
+        if (told.contains("user_canceled") || told.contains("close_notify during handshake")) {
             return CLOSED;
+        }
+        if (told.contains(UNREADABLE_ALERT)) {
+            return ABORTED;
         }
         return refusal(told).orElse("TLS failed: " + told);
     }
