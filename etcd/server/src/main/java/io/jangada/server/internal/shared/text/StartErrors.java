@@ -1,9 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.shared.text;
 
+import com.google.protobuf.ByteString;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
 import java.nio.file.FileSystemException;
+import java.security.CodeSource;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +50,23 @@ public final class StartErrors {
         return line.toString();
     }
 
-    /* The message of a file system's exception may be only the name of the file. */
+    /* The message of a file system's exception may be only the name of the file, and that of a linkage error the name of a class. */
     private static @Nullable String message(Throwable one) {
+        if (one instanceof NoClassDefFoundError || one instanceof IncompatibleClassChangeError) {
+            return "a library on the class path is missing or too old (" + one + ")"
+                    + (String.valueOf(one.getMessage()).contains("protobuf")
+                            ? ". The server needs protobuf 3.25.5 or later, and has "
+                                    + protobufJar()
+                            : "");
+        }
         return one instanceof FileSystemException file && file.getReason() == null
                 ? file.getClass().getSimpleName() + ": " + file.getMessage()
                 : one.getMessage();
+    }
+
+    private static String protobufJar() {
+        CodeSource source = ByteString.class.getProtectionDomain().getCodeSource();
+        return source == null ? "an unknown version" : String.valueOf(source.getLocation());
     }
 
     private static String oneLine(String message) {

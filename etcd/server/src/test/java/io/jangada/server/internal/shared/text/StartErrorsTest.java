@@ -32,4 +32,11 @@ class StartErrorsTest {
         assertThat(StartErrors.because(new IllegalStateException()))
                 .hasMessage("IllegalStateException");
     }
+
+    @Test
+    void missingClassOfProtobufNamesItsJar() {
+        assertThat(
+                StartErrors.because(new NoClassDefFoundError("com/google/protobuf/TypeRegistry")))
+                .hasMessageContainingAll("too old", "TypeRegistry", "3.25.5", "protobuf-java-");
+    }
 }
