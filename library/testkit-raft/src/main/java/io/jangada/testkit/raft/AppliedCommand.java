@@ -20,10 +20,14 @@ record AppliedCommand(Command command, @Nullable Object result, String text) {
 
     /** Applies the command again, and describes a different result. */
     Optional<String> replay(DirectoryProbe state) throws IOException {
-        Object again = state.apply(command);
-        return ResultText.of(again).equals(text) || Objects.deepEquals(again, result)
+        return differenceOf(new AppliedCommand(command, state.apply(command)));
+    }
+
+    /** Describes the result of {@code again}, which is the same command, if it differs. */
+    Optional<String> differenceOf(AppliedCommand again) {
+        return again.text.equals(text) || Objects.deepEquals(again.result, result)
                 ? Optional.empty()
-                : Optional.of("the command at index " + command.index() + " returns "
-                        + ResultText.of(again) + " instead of " + text);
+                : Optional.of("the command at index " + command.index() + " returns " + again.text
+                        + " instead of " + text);
     }
 }

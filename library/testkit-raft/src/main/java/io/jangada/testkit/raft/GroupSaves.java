@@ -5,21 +5,26 @@ import io.jangada.raftnode.Command;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds data that a group's {@code DirectoryState} never saves. A member's own instance would still have that data after a load. So this
  * class keeps the group's first commands, whichever member applies them. At the end of the test, new instances apply them again in turn.
- * Each one gets the state from a save of the one before. For one thread.
+ * Each one gets the state from a save of the one before. One more instance applies them all, and must get the same results. The
+ * members' own results are no proof, because a restart may have lost the same data. For one thread.
  */
 final class GroupSaves {
     /** A save can take long. So after this many commands, an instance applies {@link #LONG_TURN} commands instead of one. */
     private static final int SHORT_TURNS = 32;
     private static final int LONG_TURN = 8;
 
-    private final List<AppliedCommand> commands = new ArrayList<>();
+    private final List<Command> commands = new ArrayList<>();
+    /** The different results that the members have returned for these commands. */
+    private final Map<Command, List<AppliedCommand>> results = new HashMap<>();
     /** The state before the first command; null stands for the empty one. */
     private DirectoryProbe.@Nullable Sample start;
     private boolean hasTriedStart;
@@ -27,9 +32,11 @@ final class GroupSaves {
     private @Nullable DirectoryProbe foremost;
     private long lastIndex;
     private boolean hasSaved;
+    /** Whether a member's state had applied a command before any of the saves. From then on, only such saves count. */
+    private boolean hasTriedWithData;
     private @Nullable Throwable saveFailure;
 
-    /** Ignores an entry that another member has applied before. A wrapper may turn one entry into several commands. */
+    /** Other members may have applied the entry before. A wrapper may turn one entry into several commands. */
     void applied(DirectoryProbe state, Command command, @Nullable Object result) {
         if (command.index() > lastIndex) {
             lastIndex = command.index();
@@ -38,8 +45,21 @@ final class GroupSaves {
         if (commands.size() == SaveChecks.COMMANDS_MAX) {
             foremost = null;
         } else if (command.index() == lastIndex && state.equals(foremost)) {
-            commands.add(new AppliedCommand(command, result));
+            commands.add(command);
+            results.putIfAbsent(command, new ArrayList<>());
         }
+        List<AppliedCommand> known = results.get(command);
+        if (known != null) {
+            AppliedCommand applied = new AppliedCommand(command, result);
+            if (!isKnown(applied)) {
+                known.add(applied);
+            }
+        }
+    }
+
+    private boolean isKnown(AppliedCommand applied) {
+        return results.getOrDefault(applied.command(), List.of()).stream()
+                .anyMatch(known -> known.differenceOf(applied).isEmpty());
     }
 
     void loading(DirectoryProbe state) {
@@ -49,9 +69,15 @@ final class GroupSaves {
     }
 
     /** Records how one of the kit's saves has ended; null stands for a success. */
-    void attempted(@Nullable Throwable failure) {
-        hasSaved |= failure == null;
-        saveFailure = failure;
+    void attempted(@Nullable Throwable failure, boolean hasData) {
+        if (hasData && !hasTriedWithData) {
+            hasTriedWithData = true;
+            hasSaved = false;
+        }
+        if (hasData == hasTriedWithData) {
+            hasSaved |= failure == null;
+            saveFailure = failure;
+        }
     }
 
     boolean needsStart() {
@@ -73,50 +99,58 @@ final class GroupSaves {
     void check(NewInstances<?> instances) throws IOException {
         if (!hasSaved && saveFailure != null) {
             throw new IOException(
-                    "no save has succeeded, so no member could compact its log or send a snapshot. If the test wants that,"
+                    "no save has succeeded" + (hasTriedWithData ? " since the first command" : "")
+                            + ", so no member could compact its log or send a snapshot. If the test wants that,"
                             + " call RaftCluster.stopCheckingSaves. The last failure: "
                             + saveFailure,
                     saveFailure);
         }
-        Optional<String> difference = needsInstances() ? replay(instances, true) : Optional.empty();
-        if (difference.isEmpty()) {
-            return;
+        // The turns come first, because they may use an instance again.
+        List<AppliedCommand> withSaves = needsInstances() ? replay(instances, true) : List.of();
+        if (withSaves.size() > 1) {
+            compare(replay(instances, false), withSaves);
         }
-        // The factory may create another version by now, or the test may set up each instance later. That is no fault of the saves.
-        Optional<String> withoutSaves = replay(instances, false);
-        if (withoutSaves.isEmpty()) {
-            throw new IOException("after load() into a new instance, " + difference.get()
-                    + ". save() must write the whole state, and load() must read all of it");
-        }
-        NewInstances.warnUnchecked(
-                "a new instance differs even if it applies all commands: " + withoutSaves.get());
     }
 
-    /* Describes the first result that differs. */
-    private Optional<String> replay(NewInstances<?> instances, boolean takesTurns)
+    private void compare(List<AppliedCommand> withoutSaves, List<AppliedCommand> withSaves)
             throws IOException {
-        Optional<DirectoryProbe> state = instances.begin(start);
-        for (int i = 0; i < commands.size() && state.isPresent(); i++) {
-            Optional<String> difference = replay(commands.get(i), state.get());
-            if (difference.isPresent()) {
-                return difference;
+        for (int i = 0; i < Math.min(withoutSaves.size(), withSaves.size()); i++) {
+            AppliedCommand right = withoutSaves.get(i);
+            // The factory may create another version by now, or the test may set up each instance later. That is no fault of the saves.
+            if (!isKnown(right) && !isKnown(withSaves.get(i))) {
+                NewInstances.warnUnchecked(
+                        "a new instance differs from all members: the command at index "
+                                + right.command().index() + " returns " + right.text());
+                return;
             }
-            int count = i + 1;
+            Optional<String> difference = right.differenceOf(withSaves.get(i));
+            if (difference.isPresent()) {
+                throw new IOException("after load() into a new instance, " + difference.get()
+                        + ". save() must write the whole state, and load() must read all of it");
+            }
+        }
+    }
+
+    /* The results end early if a command throws, or if there is no next instance. */
+    private List<AppliedCommand> replay(NewInstances<?> instances, boolean takesTurns)
+            throws IOException {
+        List<AppliedCommand> applied = new ArrayList<>();
+        Optional<DirectoryProbe> state = instances.begin(start);
+        while (applied.size() < commands.size() && state.isPresent()) {
+            Command next = commands.get(applied.size());
+            try {
+                applied.add(new AppliedCommand(next, state.get().apply(next)));
+            } catch (IOException | RuntimeException | AssertionError own) {
+                applied.add(new AppliedCommand(next, own, "the exception " + own));
+                break;
+            }
+            int count = applied.size();
             if (takesTurns && count < commands.size()
                     && (count <= SHORT_TURNS || count % LONG_TURN == 0)) {
                 state = instances.takeOver(state.get());
             }
         }
-        return Optional.empty();
-    }
-
-    private static Optional<String> replay(AppliedCommand first, DirectoryProbe state) {
-        try {
-            return first.replay(state);
-        } catch (IOException | RuntimeException | AssertionError own) {
-            return Optional
-                    .of("the command at index " + first.command().index() + " throws " + own);
-        }
+        return applied;
     }
 
     void stop() {
@@ -125,6 +159,7 @@ final class GroupSaves {
             start = null;
         }
         commands.clear();
+        results.clear();
         saveFailure = null;
     }
 }

@@ -29,6 +29,7 @@ final class NewInstances<S> implements Closeable {
     /** The one that has waited longest comes first. */
     private final Deque<Instance<S>> open = new ArrayDeque<>();
     private long nextId = FIRST_ID;
+    private boolean hasWarnedOfSave;
 
     NewInstances(TestStates<?, S> states, DirectoryProbe.@Nullable Sample last) {
         this.states = states;
@@ -43,17 +44,26 @@ final class NewInstances<S> implements Closeable {
                     "the group has only one member. Start two, or call RaftCluster.closeStates and leave the member running");
             return Optional.empty();
         }
+        // A new instance may share files with a member, or the test may look at it. It must then end with the group's state.
+        if (last == null && !states.closes()) {
+            warnUnchecked(
+                    "no running member could save its state at the end. Leave one running, or call RaftCluster.closeStates");
+            return Optional.empty();
+        }
         return load(start, false);
     }
 
-    /** The next instance, which has loaded a save of {@code current}. If that cannot save, it stays. */
+    /** The next instance, which has loaded a save of {@code current}. If that cannot save, it stays, and a later turn may succeed. */
     Optional<DirectoryProbe> takeOver(DirectoryProbe current) throws IOException {
         Optional<DirectoryProbe.Sample> save = current.save(VirtualHosts.WAIT_MAX, () -> {});
         try {
+            if (save.isEmpty() && !hasWarnedOfSave) {
+                hasWarnedOfSave = true;
+                warnUnchecked("a new instance has failed to save");
+            }
             return save.isEmpty()
                     ? Optional.of(current)
-                    : load(save.get(), open.size() >= UNCLOSED_MAX
-                            && open.getFirst().state() instanceof AutoCloseable);
+                    : load(save.get(), open.size() >= UNCLOSED_MAX);
         } finally {
             save.ifPresent(DirectoryProbe.Sample::delete);
         }
@@ -62,6 +72,7 @@ final class NewInstances<S> implements Closeable {
     private Optional<DirectoryProbe> load(DirectoryProbe.@Nullable Sample save, boolean reuses)
             throws IOException {
         closeIfAllowed();
+        dropUnclosable();
         Optional<Instance<S>> next = reuses ? Optional.of(open.remove()) : create();
         if (next.isEmpty()) {
             return Optional.empty();
@@ -122,6 +133,13 @@ final class NewInstances<S> implements Closeable {
     void discard() {
         if (last != null) {
             last.delete();
+        }
+    }
+
+    /* A state may be large, so the garbage collector should get each one that needs no closing. */
+    private void dropUnclosable() {
+        if (!open.isEmpty() && !(open.getLast().state() instanceof AutoCloseable)) {
+            loadLast(open.removeLast().probe());
         }
     }
 

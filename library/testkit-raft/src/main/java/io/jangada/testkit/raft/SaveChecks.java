@@ -63,7 +63,7 @@ final class SaveChecks implements DirectoryProbe.Listener {
 
     @Override
     public void saveEnded(@Nullable Throwable failure) {
-        group.attempted(failure);
+        group.attempted(failure, commandCount > 0);
     }
 
     /** Call it between two tasks of the cluster. */

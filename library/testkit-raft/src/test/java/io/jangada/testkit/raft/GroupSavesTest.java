@@ -9,6 +9,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.DirectoryState;
 import io.jangada.raftnode.DirectoryStateMachine;
 import java.io.IOException;
+import java.io.NotSerializableException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,8 +124,14 @@ class GroupSavesTest {
             for (long member = 1; member <= 3; member++) {
                 switch (end) {
                     case "stops comparing" -> cluster.stopComparing();
-                    case "stops all" -> cluster.stop(member);
-                    case "crashes all" -> cluster.crash(member);
+                    case "stops all" -> {
+                        cluster.closeStates();
+                        cluster.stop(member);
+                    }
+                    case "crashes all" -> {
+                        cluster.closeStates();
+                        cluster.crash(member);
+                    }
                     case "restarts all" -> {
                         cluster.crash(member);
                         cluster.restart(member);
@@ -141,6 +148,77 @@ class GroupSavesTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("into a new instance")
                 .hasMessageContaining("returns false instead of true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fieldThatARestartHasLostFailsTheTest(boolean restartsAll) {
+        assertThatThrownBy(() -> {
+            try (var cluster = RaftCluster.<Boolean, Names>start(3, 1, Forgetful::new,
+                    DirectoryStateMachine::new)) {
+                cluster.stopComparing();
+                cluster.propose(Bytes.utf8("+a"));
+                cluster.runFor(Duration.ofSeconds(1));
+                long leader = cluster.leader();
+                for (long member : restartsAll ? List.of(1L, 2L, 3L) : List.of(leader)) {
+                    cluster.await(cluster.node(member).takeSnapshot());
+                    cluster.stop(member);
+                    cluster.restart(member);
+                    cluster.runFor(Duration.ofSeconds(3));
+                }
+                cluster.await(cluster.node(cluster.leader()).transferLeadership(leader));
+                cluster.propose(Bytes.utf8("a"));
+            }
+        }).hasMessageContaining("into a new instance")
+                .hasMessageContaining("returns false instead of true");
+    }
+
+    @Test
+    void stateThatSavesOnlyWhileEmptyFailsTheTest() {
+        assertThatThrownBy(() -> test(member -> new Names() {
+            @Override
+            public void save(Path directory) throws IOException {
+                if (!names.isEmpty()) {
+                    throw new NotSerializableException("a row");
+                }
+                super.save(directory);
+            }
+        }, cluster -> {})).hasMessageContaining("no save has succeeded since the first command");
+    }
+
+    @Test
+    void stateThatNeedsNoClosingHasTheLastStateBeforeTheNextOneIsCreated() {
+        List<Counter> counters = new ArrayList<>();
+        try (var cluster = RaftCluster.<Long, Counter>start(3, 1, () -> {
+            assertThat(counters.stream().skip(3)).allMatch(counter -> counter.count == 20);
+            counters.add(new Counter());
+            return counters.get(counters.size() - 1);
+        }, DirectoryStateMachine::new)) {
+            IntStream.range(0, 20).forEach(i -> cluster.propose(Bytes.utf8("count")));
+            cluster.runFor(Duration.ofSeconds(1));
+        }
+
+        assertThat(counters).hasSize(3 + 1 + 20).allMatch(counter -> counter.count == 20);
+    }
+
+    private static final class Counter implements DirectoryState<Long> {
+        long count;
+
+        @Override
+        public Long apply(Bytes command) {
+            return ++count;
+        }
+
+        @Override
+        public void save(Path directory) throws IOException {
+            Files.writeString(directory.resolve("count"), Long.toString(count));
+        }
+
+        @Override
+        public void load(Path directory) throws IOException {
+            Path file = directory.resolve("count");
+            count = Files.exists(file) ? Long.parseLong(Files.readString(file)) : 0;
+        }
     }
 
     @Test
@@ -201,7 +279,7 @@ class GroupSavesTest {
             cluster.runFor(Duration.ofSeconds(1));
         }
 
-        assertThat(created).hasSize(3 + 7).allMatch(state -> state.names.size() == 200);
+        assertThat(created).hasSize(3 + 7 + 1).allMatch(state -> state.names.size() == 200);
     }
 
     @Test
@@ -213,8 +291,7 @@ class GroupSavesTest {
             LongStream.rangeClosed(1, 3).forEach(cluster::stop);
         });
 
-        assertThat(List.of(byId.get(1L), byId.get(2L), byId.get(3L)))
-                .isEqualTo(created.subList(0, 3));
+        assertThat(List.of(byId.get(1L), byId.get(2L), byId.get(3L))).isEqualTo(created);
     }
 
     @Test
