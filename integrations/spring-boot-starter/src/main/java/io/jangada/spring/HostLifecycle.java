@@ -48,6 +48,7 @@ final class HostLifecycle
     @Override
     public void afterSingletonsInstantiated() {
         beans.orderAround(NAME);
+        beans.shutDownAfterUsers(); // If the start fails, Spring may destroy the beans without a stop.
     }
 
     @Override
@@ -77,7 +78,8 @@ final class HostLifecycle
         if (lateUsers.isEmpty()) {
             shutdown.run();
         } else {
-            beans.destroyAfterUsers(HostShutdown.class);
+            beans.shutDownAfterUsers(); // Lazy beans may have come since the start.
+            beans.shutDownBeforeOthers();
             LOGGER.log(Level.INFO,
                     "delaying the shutdown of the Raft member until Spring has destroyed these"
                             + " beans, whose destroy methods may still need the member: {0}",

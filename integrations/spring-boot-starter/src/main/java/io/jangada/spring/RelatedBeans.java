@@ -36,12 +36,24 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
         return users().stream().filter(this::hasDestroyMethod).toList();
     }
 
-    /** Makes Spring destroy the bean of this type after the member's users, and before all other beans: any of them may be a state. */
-    void destroyAfterUsers(Class<?> type) {
-        Set<String> users = users();
+    /** Makes Spring destroy the member's users before the beans that stop it. A state may use the host too, but must outlast the group. */
+    void shutDownAfterUsers() {
+        Set<String> needed = reached(RunningGroup.class, factory::getDependenciesForBean);
+        for (String user : users()) {
+            names(HostShutdown.class).forEach(own -> factory.registerDependentBean(own, user));
+            if (!needed.contains(user)) {
+                names(RunningGroup.class).forEach(own -> factory.registerDependentBean(own, user));
+            }
+        }
+    }
+
+    /**
+     * Makes Spring stop the member before it destroys any bean that does not use the host: each may be a state. Call it only while the
+     * context closes, because the end of any such bean then stops the member.
+     */
+    void shutDownBeforeOthers() {
         Set<String> dependents = reached(RaftHost.class, factory::getDependentBeans);
-        for (String own : names(type)) {
-            users.forEach(user -> factory.registerDependentBean(own, user));
+        for (String own : names(HostShutdown.class)) {
             Arrays.stream(factory.getSingletonNames()).filter(name -> !dependents.contains(name))
                     .forEach(other -> factory.registerDependentBean(other, own));
         }

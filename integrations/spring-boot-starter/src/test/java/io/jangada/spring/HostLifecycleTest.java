@@ -41,7 +41,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.GenericApplicationContext;
 
 class HostLifecycleTest {
     @TempDir
@@ -222,6 +224,39 @@ class HostLifecycleTest {
         assertThat(groups.get(0).hasClosedWhileRunning).isTrue();
         assertThat(database.closed.getCount()).isZero();
         assertThat(database.hasSavedWhileOpen).isTrue();
+    }
+
+    /** Knows only the host. */
+    static final class HostUser implements AutoCloseable {
+        private final RaftHost host;
+        private final List<Boolean> stopped;
+
+        HostUser(RaftHost host, List<Boolean> stopped) {
+            this.host = host;
+            this.stopped = stopped;
+        }
+
+        @Override
+        public void close() {
+            stopped.add(host.node(1).map(node -> node.status().stopped()).orElse(true));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aUserOfTheHostIsDestroyedWhileTheMemberRuns(boolean failsToStart) {
+        List<Boolean> stopped = new ArrayList<>();
+
+        member().withBean(Count.class).withInitializer(context -> {
+            ((GenericApplicationContext) context).registerBean(HostUser.class, stopped);
+            context.addApplicationListener(event -> {
+                if (failsToStart && event instanceof ContextRefreshedEvent) {
+                    throw new IllegalStateException("a listener has failed");
+                }
+            });
+        }).run(context -> assertThat(context.getStartupFailure() != null).isEqualTo(failsToStart));
+
+        assertThat(stopped).containsExactly(false);
     }
 
     /* The host waits for the observer, so the observer must not wait for the host. */
