@@ -52,8 +52,11 @@ public final class StartErrors {
 
     /* The message of a file system's exception may be only the name of the file, and that of a linkage error the name of a class. */
     private static @Nullable String message(Throwable one) {
-        if (one instanceof NoClassDefFoundError || one instanceof IncompatibleClassChangeError) {
-            return "a library on the class path is missing or too old (" + one + ")"
+        if (one instanceof NoClassDefFoundError || one instanceof IncompatibleClassChangeError
+                || one instanceof VerifyError) {
+            // The further lines of a VerifyError list the method's bytecode.
+            return "a library on the class path is missing or too old ("
+                    + one.toString().lines().findFirst().orElse("") + ")"
                     + (String.valueOf(one.getMessage()).contains("protobuf")
                             ? ". The server needs protobuf 3.25.5 or later, and has "
                                     + protobufJar()

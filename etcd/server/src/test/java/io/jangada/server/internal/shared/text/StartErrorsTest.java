@@ -39,4 +39,11 @@ class StartErrorsTest {
                 StartErrors.because(new NoClassDefFoundError("com/google/protobuf/TypeRegistry")))
                 .hasMessageContainingAll("too old", "TypeRegistry", "3.25.5", "protobuf-java-");
     }
+
+    @Test
+    void changedClassOfProtobufNamesItsJarAndNoBytecode() {
+        assertThat(StartErrors.because(new VerifyError(
+                "Bad return type\nType 'com/google/protobuf/MapField'\nBytecode: 1bab")))
+                .hasMessageContainingAll("too old", "3.25.5").hasMessageNotContaining("1bab");
+    }
 }
