@@ -135,8 +135,10 @@ class PeriodsIT extends BackupScenario {
     }
 
     /* Production was rolled back, and writes chain 2. Somebody backs up a copy of its old disk. */
-    @Test
-    void copyOfAnOldDiskShortensNoPeriodBesideAWriter() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 3"})
+    void copyOfAnOldDiskShortensNoPeriodBesideAWriter(boolean hasGap, long chain)
+            throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk older = source.copyDisk();
             source.put("undone");
@@ -157,8 +159,12 @@ class PeriodsIT extends BackupScenario {
             site.schedule(BackupSite.NEVER, SHORT);
 
             BackupHeader end = backUp(route);
+            if (hasGap) {
+                leaveGap();
+                end = backUp(route);
+            }
 
-            assertThat(end.getChain()).isOne();
+            assertThat(end.getChain()).isEqualTo(chain);
             assertThat(end.getRetention().getKeepMillis()).isEqualTo(BackupSite.NEVER.toMillis());
         }
     }

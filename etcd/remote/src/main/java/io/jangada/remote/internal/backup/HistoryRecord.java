@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Decides which retention record this command writes into its segments. Thread-safe: one lock. */
 final class HistoryRecord {
@@ -65,6 +66,10 @@ final class HistoryRecord {
             progress.say("the new chain gets the retention period "
                     + Coverage.periodText(first.getRetention().getKeepMillis())
                     + " of an earlier chain. To choose the period, pass --keep");
+        } else if (wantsLessThan(first.build())) {
+            // The chain that this command has just left also looks live, but has this command's period.
+            yieldToOtherWriters(first.build(),
+                    inventory.chains().stream().map(ChainFacts::end).toList(), this::wantsLessThan);
         }
     }
 
@@ -72,17 +77,31 @@ final class HistoryRecord {
     void resume(BackupHeader last, List<Chain> chains, Side source) throws IOException {
         if (settings.keep().isEmpty()) {
             findLongerPeriod(last, chains, source);
-        } else if (hasLiveSuccessor(last, chains)) {
-            stoodBy(); // The source may be a copy of old disks, and this chain production's past.
+        } else if (!ChainFacts.of(last).hasPeriod() || wantsLessThan(last)) {
+            yieldToOtherWriters(last, ReadableEnds.of(
+                    chains.stream().filter(chain -> chain.number() != last.getChain()).toList()),
+                    end -> true);
         }
     }
 
-    private boolean hasLiveSuccessor(BackupHeader last, List<Chain> chains) throws IOException {
-        List<Chain> newer = chains.stream().filter(chain -> chain.number() > last.getChain())
-                .toList();
-        return ReadableEnds.of(newer).stream()
-                .anyMatch(end -> end.getCluster() == last.getCluster()
-                        && !new Takeover(end, settings.clock().millis(), settings).isDue());
+    private boolean wantsLessThan(BackupHeader header) {
+        return settings.keep()
+                .filter(keep -> keep.toMillis() < header.getRetention().getKeepMillis())
+                .isPresent();
+    }
+
+    /*
+     * While another chain has a writer, the source may be a copy of production's old disks, and its chains production's past. A restore can
+     * change the cluster ID, so each chain counts from the first one with the source's ID on.
+     */
+    private void yieldToOtherWriters(BackupHeader own, List<BackupHeader> ends,
+            Predicate<BackupHeader> counts) {
+        long firstChain = ends.stream().filter(end -> end.getCluster() == own.getCluster())
+                .mapToLong(BackupHeader::getChain).reduce(own.getChain(), Math::min);
+        if (ends.stream().filter(counts).anyMatch(end -> end.getChain() >= firstChain
+                && !new Takeover(end, settings.clock().millis(), settings).isDue())) {
+            stoodBy();
+        }
     }
 
     private void findLongerPeriod(BackupHeader last, List<Chain> chains, Side source)
