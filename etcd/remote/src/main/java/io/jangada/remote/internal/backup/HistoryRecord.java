@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Decides which retention record this command writes into its segments. Thread-safe: one lock. */
 final class HistoryRecord {
@@ -26,6 +25,8 @@ final class HistoryRecord {
     private final BackupSettings settings;
     private final Progress progress;
     private boolean hasStoodBy;
+    /** The last segment of the chain that this command has left as its writer. It marks no stop, and so looks like a live writer's. */
+    private BackupHeader ownEnd = BackupHeader.getDefaultInstance();
     private String lastNotice = "";
     private Proposal proposal = new Proposal(0, List.of(), List.of());
     private Raise raise = new Raise(0, 0, 0);
@@ -44,6 +45,10 @@ final class HistoryRecord {
     /** Another command may be writing. From now on, this one never shortens the period, even in a later chain. */
     synchronized void stoodBy() {
         hasStoodBy = true;
+    }
+
+    synchronized void leftAsWriter(BackupHeader last) {
+        ownEnd = last;
     }
 
     /** Completes the header with the number 0 of a new chain. Blocks while it reads the chains. */
@@ -67,9 +72,8 @@ final class HistoryRecord {
                     + Coverage.periodText(first.getRetention().getKeepMillis())
                     + " of an earlier chain. To choose the period, pass --keep");
         } else if (wantsLessThan(first.build())) {
-            // The chain that this command has just left also looks live, but has this command's period.
             yieldToOtherWriters(first.build(),
-                    inventory.chains().stream().map(ChainFacts::end).toList(), this::wantsLessThan);
+                    inventory.chains().stream().map(ChainFacts::end).toList());
         }
     }
 
@@ -79,8 +83,7 @@ final class HistoryRecord {
             findLongerPeriod(last, chains, source);
         } else if (!ChainFacts.of(last).hasPeriod() || wantsLessThan(last)) {
             yieldToOtherWriters(last, ReadableEnds.of(
-                    chains.stream().filter(chain -> chain.number() != last.getChain()).toList()),
-                    end -> true);
+                    chains.stream().filter(chain -> chain.number() != last.getChain()).toList()));
         }
     }
 
@@ -94,12 +97,12 @@ final class HistoryRecord {
      * While another chain has a writer, the source may be a copy of production's old disks, and its chains production's past. A restore can
      * change the cluster ID, so each chain counts from the first one with the source's ID on.
      */
-    private void yieldToOtherWriters(BackupHeader own, List<BackupHeader> ends,
-            Predicate<BackupHeader> counts) {
+    private synchronized void yieldToOtherWriters(BackupHeader own, List<BackupHeader> ends) {
         long firstChain = ends.stream().filter(end -> end.getCluster() == own.getCluster())
                 .mapToLong(BackupHeader::getChain).reduce(own.getChain(), Math::min);
-        if (ends.stream().filter(counts).anyMatch(end -> end.getChain() >= firstChain
-                && !new Takeover(end, settings.clock().millis(), settings).isDue())) {
+        if (ends.stream().filter(end -> !end.equals(ownEnd))
+                .anyMatch(end -> end.getChain() >= firstChain
+                        && !new Takeover(end, settings.clock().millis(), settings).isDue())) {
             stoodBy();
         }
     }
