@@ -5,26 +5,24 @@ import io.jangada.raftnode.Command;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds data that a group's {@code DirectoryState} never saves. A member's own instance would still have that data after a load. So this
  * class keeps the group's first commands, whichever member applies them. At the end of the test, new instances apply them again in turn.
- * Each one gets the state from a save of the one before. One more instance applies them all, and must get the same results. The
+ * Each one gets the state from a save of the one before. A reference instance applies them all, and must get the same results. The
  * members' own results are no proof, because a restart may have lost the same data. For one thread.
  */
 final class GroupSaves {
     /** A save can take long. So after this many commands, an instance applies {@link #LONG_TURN} commands instead of one. */
     private static final int SHORT_TURNS = 32;
     private static final int LONG_TURN = 8;
+    /** A difference counts only if so many reference instances agree: the factory may choose a version by the member ID. */
+    private static final int REFERENCES = 3;
 
     private final List<Command> commands = new ArrayList<>();
-    /** The different results that the members have returned for these commands. */
-    private final Map<Command, List<AppliedCommand>> results = new HashMap<>();
     /** The state before the first command; null stands for the empty one. */
     private DirectoryProbe.@Nullable Sample start;
     private boolean hasTriedStart;
@@ -36,8 +34,11 @@ final class GroupSaves {
     private boolean hasTriedWithData;
     private @Nullable Throwable saveFailure;
 
-    /** Other members may have applied the entry before. A wrapper may turn one entry into several commands. */
-    void applied(DirectoryProbe state, Command command, @Nullable Object result) {
+    /** Stands for the result of a command that has thrown. */
+    private record Thrown(Throwable failure) {}
+
+    /** Ignores an entry that another member has applied before. A wrapper may turn one entry into several commands. */
+    void applied(DirectoryProbe state, Command command) {
         if (command.index() > lastIndex) {
             lastIndex = command.index();
             foremost = state;
@@ -46,20 +47,12 @@ final class GroupSaves {
             foremost = null;
         } else if (command.index() == lastIndex && state.equals(foremost)) {
             commands.add(command);
-            results.putIfAbsent(command, new ArrayList<>());
-        }
-        List<AppliedCommand> known = results.get(command);
-        if (known != null) {
-            AppliedCommand applied = new AppliedCommand(command, result);
-            if (!isKnown(applied)) {
-                known.add(applied);
-            }
         }
     }
 
-    private boolean isKnown(AppliedCommand applied) {
-        return results.getOrDefault(applied.command(), List.of()).stream()
-                .anyMatch(known -> known.differenceOf(applied).isEmpty());
+    /** Whether a state at {@code index} has applied a command. */
+    boolean hasDataAt(long index) {
+        return !commands.isEmpty() && commands.get(0).index() <= index;
     }
 
     void loading(DirectoryProbe state) {
@@ -68,7 +61,7 @@ final class GroupSaves {
         }
     }
 
-    /** Records how one of the kit's saves has ended; null stands for a success. */
+    /** Records how a save has ended; null stands for a success. */
     void attempted(@Nullable Throwable failure, boolean hasData) {
         if (hasData && !hasTriedWithData) {
             hasTriedWithData = true;
@@ -107,28 +100,44 @@ final class GroupSaves {
         }
         // The turns come first, because they may use an instance again.
         List<AppliedCommand> withSaves = needsInstances() ? replay(instances, true) : List.of();
-        if (withSaves.size() > 1) {
-            compare(replay(instances, false), withSaves);
+        if (!withSaves.isEmpty()) {
+            compare(withSaves, instances);
         }
     }
 
-    private void compare(List<AppliedCommand> withoutSaves, List<AppliedCommand> withSaves)
+    private void compare(List<AppliedCommand> withSaves, NewInstances<?> instances)
             throws IOException {
-        for (int i = 0; i < Math.min(withoutSaves.size(), withSaves.size()); i++) {
-            AppliedCommand right = withoutSaves.get(i);
-            // The factory may create another version by now, or the test may set up each instance later. That is no fault of the saves.
-            if (!isKnown(right) && !isKnown(withSaves.get(i))) {
+        List<AppliedCommand> right = replay(instances, false);
+        int at = countEqual(right, withSaves);
+        if (at == Math.min(right.size(), withSaves.size())) {
+            if (at > 0 && right.get(at - 1).result() instanceof Thrown) {
                 NewInstances.warnUnchecked(
-                        "a new instance differs from all members: the command at index "
-                                + right.command().index() + " returns " + right.text());
+                        "a new instance fails even without a load: the command at index "
+                                + right.get(at - 1).command().index() + " ends with "
+                                + right.get(at - 1).text());
+            }
+            return;
+        }
+        for (int i = 1; i < REFERENCES; i++) {
+            if (countEqual(right, replay(instances, false)) <= at) {
+                NewInstances
+                        .warnUnchecked("new instances differ from each other even without a load");
                 return;
             }
-            Optional<String> difference = right.differenceOf(withSaves.get(i));
-            if (difference.isPresent()) {
-                throw new IOException("after load() into a new instance, " + difference.get()
-                        + ". save() must write the whole state, and load() must read all of it");
-            }
         }
+        throw new IOException("after load() into a new instance, "
+                + right.get(at).differenceOf(withSaves.get(at)).orElseThrow()
+                + ". save() must write the whole state, and load() must read all of it");
+    }
+
+    /* The length of the common beginning. */
+    private static int countEqual(List<AppliedCommand> one, List<AppliedCommand> other) {
+        int count = 0;
+        while (count < Math.min(one.size(), other.size())
+                && one.get(count).differenceOf(other.get(count)).isEmpty()) {
+            count++;
+        }
+        return count;
     }
 
     /* The results end early if a command throws, or if there is no next instance. */
@@ -141,7 +150,7 @@ final class GroupSaves {
             try {
                 applied.add(new AppliedCommand(next, state.get().apply(next)));
             } catch (IOException | RuntimeException | AssertionError own) {
-                applied.add(new AppliedCommand(next, own, "the exception " + own));
+                applied.add(new AppliedCommand(next, new Thrown(own), "the exception " + own));
                 break;
             }
             int count = applied.size();
@@ -159,7 +168,6 @@ final class GroupSaves {
             start = null;
         }
         commands.clear();
-        results.clear();
         saveFailure = null;
     }
 }

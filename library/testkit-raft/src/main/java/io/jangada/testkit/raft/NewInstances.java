@@ -97,7 +97,7 @@ final class NewInstances<S> implements Closeable {
         try {
             return states.createAnother(id).flatMap(
                     state -> states.probe(state).map(probe -> new Instance<>(state, probe)));
-        } catch (RuntimeException | AssertionError refused) {
+        } catch (Exception | AssertionError refused) { // Kotlin and Lombok throw checked exceptions without declaring them.
             warnUnchecked("the factory has failed for the member ID " + id + ": " + refused);
             return Optional.empty();
         }

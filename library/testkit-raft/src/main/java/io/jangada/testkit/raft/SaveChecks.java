@@ -3,8 +3,10 @@ package io.jangada.testkit.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.io.IOException;
@@ -41,12 +43,20 @@ final class SaveChecks implements DirectoryProbe.Listener {
         this.node = node;
         this.group = group;
         state = GroupInternals.of(node).probeDirectory(this).orElse(null);
+        if (state != null) {
+            node.addObserver(new RaftObserver() {
+                @Override
+                public void snapshotTaken(AppliedState at) {
+                    group.attempted(null, group.hasDataAt(at.index()));
+                }
+            });
+        }
     }
 
     @Override
     public void applied(Command command, @Nullable Object result) {
         if (state != null) {
-            group.applied(state, command, result);
+            group.applied(state, command);
         }
         if (++commandCount <= COMMANDS_MAX && current != null) {
             current.later().add(new AppliedCommand(command, result));
@@ -63,7 +73,7 @@ final class SaveChecks implements DirectoryProbe.Listener {
 
     @Override
     public void saveEnded(@Nullable Throwable failure) {
-        group.attempted(failure, commandCount > 0);
+        group.attempted(failure, commandCount > 0 || group.hasDataAt(node.status().applied()));
     }
 
     /** Call it between two tasks of the cluster. */
@@ -77,14 +87,14 @@ final class SaveChecks implements DirectoryProbe.Listener {
         }
     }
 
-    /** Prepares for the time after this member has stopped. */
-    <S> NewInstances<S> successors(TestStates<?, S> states) {
+    /** Saves the state for the {@link NewInstances}; empty if the group needs none, or the save fails. The caller deletes it. */
+    Optional<DirectoryProbe.Sample> saveLast() {
         List<DirectoryProbe.Sample> last = new ArrayList<>();
         if (group.needsInstances() && isServing()) {
             run(() -> requireNonNull(state).save(VirtualHosts.WAIT_MAX, () -> {})
                     .ifPresent(last::add));
         }
-        return new NewInstances<>(states, last.isEmpty() ? null : last.get(0));
+        return last.stream().findFirst();
     }
 
     private boolean isServing() {

@@ -9,11 +9,14 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -35,7 +38,7 @@ final class VirtualGroup<R, S> {
     /** The mistakes that showed when a member ended. The next waiting call throws the first one. */
     private final List<AssertionError> mistakes = new ArrayList<>();
     private final GroupSaves saves = new GroupSaves();
-    /** Null unless a member ran at the end. */
+    /** Null until the last check of the running members. */
     private @Nullable NewInstances<S> successors;
     private @Nullable AssertionError closeFailure;
     private boolean checksSaves = true;
@@ -143,14 +146,19 @@ final class VirtualGroup<R, S> {
                     .forEach(member -> history.check(member.node(), member.machine(), isLast));
             if (checksSaves && isLast) {
                 running.values().forEach(member -> member.saves().rehearse(!history.isOver()));
-                successors = running.values().stream().findFirst()
-                        .map(member -> member.saves().successors(states)).orElse(null);
+                successors = new NewInstances<>(states, saveNewest().orElse(null));
             }
         } catch (AssertionError finding) {
             stopCheckingSaves(); // Further findings would follow from this one.
             history.stop();
             throw finding;
         }
+    }
+
+    private Optional<DirectoryProbe.Sample> saveNewest() {
+        return running.values().stream()
+                .sorted(Comparator.comparingLong(member -> -member.node().status().applied()))
+                .map(member -> member.saves().saveLast()).flatMap(Optional::stream).findFirst();
     }
 
     /** The last check, once all members have stopped. */

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -173,6 +174,68 @@ class GroupSavesTest {
                 .hasMessageContaining("returns false instead of true");
     }
 
+    /* The members, the turns and the reference instance return three different numbers. */
+    @Test
+    void counterThatAllMembersHaveLostFailsTheTest() {
+        assertThatThrownBy(() -> {
+            try (var cluster = RaftCluster.<Long, Counter>start(3, 1, () -> new Counter() {
+                private long unsaved;
+
+                @Override
+                public Long apply(Bytes command) {
+                    return 100 * super.apply(command) + unsaved++;
+                }
+            }, DirectoryStateMachine::new)) {
+                cluster.stopComparing();
+                cluster.propose(Bytes.utf8("count"));
+                snapshotAndStopAll(cluster);
+                LongStream.rangeClosed(1, 3).forEach(cluster::restart);
+                cluster.propose(Bytes.utf8("count"));
+                cluster.propose(Bytes.utf8("count"));
+                LongStream.rangeClosed(1, 3).forEach(cluster::stop);
+                cluster.closeStates();
+            }
+        }).hasMessageContaining("into a new instance");
+    }
+
+    private static void snapshotAndStopAll(RaftCluster<?, ?> cluster) {
+        cluster.runFor(Duration.ofSeconds(1));
+        LongStream.rangeClosed(1, 3).forEach(id -> cluster.await(cluster.node(id).takeSnapshot()));
+        LongStream.rangeClosed(1, 3).forEach(cluster::stop);
+    }
+
+    @Test
+    void snapshotOfTheTestCountsAsASave() {
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+
+        assertDoesNotThrow(() -> test(member -> new Names() {
+            @Override
+            public void save(Path directory) throws IOException {
+                if (isBroken.get()) {
+                    throw new IOException("broken");
+                }
+                super.save(directory);
+            }
+        }, cluster -> {
+            cluster.runFor(Duration.ofSeconds(1));
+            isBroken.set(false);
+            snapshotAndStopAll(cluster);
+        }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void factoryMayChooseAVersionByTheMemberId(int versions) {
+        test(member -> member % versions != 0 ? new Names() : new Names() {
+            @Override
+            public Boolean apply(Bytes command) {
+                return !super.apply(command);
+            }
+        }, cluster -> {});
+
+        assertThat(created).hasSizeGreaterThan(3);
+    }
+
     @Test
     void stateThatSavesOnlyWhileEmptyFailsTheTest() {
         assertThatThrownBy(() -> test(member -> new Names() {
@@ -201,7 +264,7 @@ class GroupSavesTest {
         assertThat(counters).hasSize(3 + 1 + 20).allMatch(counter -> counter.count == 20);
     }
 
-    private static final class Counter implements DirectoryState<Long> {
+    private static class Counter implements DirectoryState<Long> {
         long count;
 
         @Override
