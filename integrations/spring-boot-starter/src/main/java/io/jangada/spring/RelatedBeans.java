@@ -1,15 +1,22 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.spring;
 
+import io.jangada.raftnode.DirectoryState;
+import io.jangada.raftnode.MemoryState;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.StateMachine;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -18,13 +25,16 @@ import org.springframework.util.StringUtils;
 
 /** The beans that a member needs, and the beans that use it, directly or through others. For the thread that starts or stops the context. */
 record RelatedBeans(ConfigurableListableBeanFactory factory) {
+    private static final List<Class<?>> STATE_TYPES = List.of(StateMachine.class, MemoryState.class,
+            DirectoryState.class);
+
     /**
      * Makes the bean {@code lifecycle} start after the beans that the groups need, and before the member's users, whatever their phases.
      * Spring itself orders two beans with life cycles only if one depends directly on the other.
      */
     void orderAround(String lifecycle) {
-        Set<String> needed = reached(RaftNode.class, factory::getDependenciesForBean);
-        Set<String> users = users();
+        Set<String> needed = reached(names(RaftNode.class), factory::getDependenciesForBean);
+        Set<String> users = dependents();
         needed.stream().filter(this::hasLifecycle)
                 .forEach(name -> factory.registerDependentBean(name, lifecycle));
         users.stream().filter(name -> hasLifecycle(name) && !needed.contains(name))
@@ -36,40 +46,73 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
         return users().stream().filter(this::hasDestroyMethod).toList();
     }
 
-    /** Makes Spring destroy the member's users before the beans that stop it. A state may use the host too, but must outlast the group. */
+    /** Makes Spring destroy the member's users before the beans that stop it. */
     void shutDownAfterUsers() {
-        Set<String> needed = reached(RunningGroup.class, factory::getDependenciesForBean);
-        for (String user : users()) {
-            names(HostShutdown.class).forEach(own -> factory.registerDependentBean(own, user));
-            if (!needed.contains(user)) {
-                names(RunningGroup.class).forEach(own -> factory.registerDependentBean(own, user));
-            }
-        }
+        Set<String> users = users();
+        Stream.of(HostShutdown.class, RunningGroup.class).flatMap(type -> names(type).stream())
+                .forEach(own -> users.forEach(user -> factory.registerDependentBean(own, user)));
     }
 
     /**
-     * Makes Spring stop the member before it destroys any bean that does not use the host: each may be a state. Call it only while the
-     * context closes, because the end of any such bean then stops the member.
+     * Makes Spring stop the member before it destroys any bean other than its users: each may be a state. Call it only while the context
+     * closes, because the end of any such bean then stops the member.
      */
     void shutDownBeforeOthers() {
-        Set<String> dependents = reached(RaftHost.class, factory::getDependentBeans);
+        Set<String> earlier = users();
+        earlier.addAll(own());
         for (String own : names(HostShutdown.class)) {
-            Arrays.stream(factory.getSingletonNames()).filter(name -> !dependents.contains(name))
+            Arrays.stream(factory.getSingletonNames()).filter(name -> !earlier.contains(name))
                     .forEach(other -> factory.registerDependentBean(other, own));
         }
     }
 
+    /* A state may depend on the host too, but must outlast its group. So must all that it needs. */
     private Set<String> users() {
-        Set<String> users = reached(RaftHost.class, factory::getDependentBeans);
-        users.removeAll(names(RunningGroup.class));
-        users.removeAll(names(HostLifecycle.class));
-        users.removeAll(names(HostShutdown.class));
+        Set<String> users = dependents();
+        List<String> states = new ArrayList<>(users.stream().filter(this::mayBeStorage).toList());
+        STATE_TYPES.forEach(type -> states.addAll(names(type)));
+        states.forEach(users::remove);
+        users.removeAll(reached(states, factory::getDependenciesForBean));
         return users;
     }
 
-    private Set<String> reached(Class<?> from, Function<String, String[]> neighbours) {
+    /*
+     * Spring makes each @Bean depend on its configuration class, and so on a host that this class has injected. If such a bean has no other
+     * path to the host, and is passed to a bean of the same class, it is probably the database of a group that the other bean starts.
+     */
+    private boolean mayBeStorage(String name) {
+        String configuration = configurationOf(name);
+        if (configuration == null || Arrays.stream(factory.getDependentBeans(name))
+                .noneMatch(other -> configuration.equals(configurationOf(other)))) {
+            return false;
+        }
+        List<String> injected = Arrays.stream(factory.getDependenciesForBean(name))
+                .filter(other -> !other.equals(configuration) && !own().contains(other)).toList();
+        Set<String> needed = reached(injected, factory::getDependenciesForBean);
+        needed.addAll(injected);
+        return Collections.disjoint(needed, names(RaftHost.class));
+    }
+
+    private @Nullable String configurationOf(String name) {
+        return factory.containsBeanDefinition(name)
+                ? factory.getBeanDefinition(name).getFactoryBeanName()
+                : null;
+    }
+
+    private Set<String> dependents() {
+        Set<String> dependents = reached(names(RaftHost.class), factory::getDependentBeans);
+        own().forEach(dependents::remove);
+        return dependents;
+    }
+
+    private List<String> own() {
+        return Stream.of(RunningGroup.class, HostLifecycle.class, HostShutdown.class)
+                .flatMap(type -> names(type).stream()).toList();
+    }
+
+    private Set<String> reached(List<String> from, Function<String, String[]> neighbours) {
         Set<String> reached = new LinkedHashSet<>();
-        Deque<String> open = new ArrayDeque<>(names(from));
+        Deque<String> open = new ArrayDeque<>(from);
         while (!open.isEmpty()) {
             for (String name : neighbours.apply(open.remove())) {
                 if (reached.add(name)) {

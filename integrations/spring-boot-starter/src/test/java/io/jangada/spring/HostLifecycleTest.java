@@ -226,6 +226,65 @@ class HostLifecycleTest {
         assertThat(database.hasSavedWhileOpen).isTrue();
     }
 
+    /** Spring makes each of its beans depend on the host. */
+    static final class ShardConfiguration {
+        private final RaftHost host;
+        private final List<Boolean> stopped;
+
+        ShardConfiguration(RaftHost host, List<Boolean> stopped) {
+            this.host = host;
+            this.stopped = stopped;
+        }
+
+        /** Stands for a database that is no state itself. */
+        @Bean
+        HostUser database() {
+            return new HostUser(host, stopped);
+        }
+
+        @Bean
+        Object shard(HostUser database) {
+            return List.of(database);
+        }
+
+        @Bean
+        ClosingState state() {
+            return new ClosingState(new HostUser(host, stopped));
+        }
+    }
+
+    record ClosingState(HostUser user) implements DirectoryState<Long>, AutoCloseable {
+        @Override
+        public Long apply(Bytes command) {
+            return 0L;
+        }
+
+        @Override
+        public void save(Path into) {}
+
+        @Override
+        public void load(Path from) {}
+
+        @Override
+        public void close() {
+            user.close();
+        }
+    }
+
+    @Test
+    void statesAndDatabasesCloseAfterTheMemberAlthoughTheyDependOnTheHost() {
+        List<Boolean> ofStates = new ArrayList<>();
+        List<Boolean> ofUser = new ArrayList<>();
+
+        member().withBean(Count.class).withInitializer(context -> {
+            ((GenericApplicationContext) context).registerBean(HostUser.class, ofUser);
+            ((GenericApplicationContext) context).registerBean(ShardConfiguration.class, ofStates);
+        }).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(ofUser).containsExactly(false);
+        assertThat(ofStates).containsExactly(true, true);
+    }
+
     /** Knows only the host. */
     static final class HostUser implements AutoCloseable {
         private final RaftHost host;
