@@ -7,7 +7,7 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.migrate.OneMember;
 import io.jangada.remote.internal.migrate.Route;
-import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ class PeriodsIT extends BackupScenario {
 
     /* Chain 2 looks like production after a restart. */
     @ParameterizedTest
-    @CsvSource({"true, false, 1", "false, false, 1", "true, true, 3", "false, true, 3"})
+    @CsvSource({"true, false, 1", "false, false, 3", "true, true, 3", "false, true, 3"})
     void productionKeepsItsPeriodAfterADrillOnAClone(boolean hasKeptRunning, boolean hasGap,
             long chain) throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
@@ -135,37 +135,29 @@ class PeriodsIT extends BackupScenario {
     }
 
     /* Production was rolled back, and writes chain 2. Somebody backs up a copy of its old disk. */
-    @ParameterizedTest
-    @CsvSource({"false, 1", "true, 3"})
-    void copyOfAnOldDiskShortensNoPeriodBesideAWriter(boolean hasGap, long chain)
-            throws IOException {
+    /* The second start of the copy's command shares a run with the first. */
+    @Test
+    void copyOfAnOldDiskLeavesProductionsPastAlone() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk older = source.copyDisk();
             source.put("undone");
-            backUp(route);
+            BackupHeader past = backUp(route);
             ModelledSource.Disk copy = source.copyDisk();
             source.startOn(older);
             source.put("other");
             route.showRun(2);
-            Side production = route.side();
             assertThat(backUp(route).getChain()).isEqualTo(2);
-            try (SteppedRecorder writer = new SteppedRecorder(site, production,
-                    Duration.ofHours(1))) {
-                source.put("live");
-                writer.round();
-            }
             source.startOn(copy);
             route.showRun(3);
             site.schedule(BackupSite.NEVER, SHORT);
 
-            BackupHeader end = backUp(route);
-            if (hasGap) {
-                leaveGap();
-                end = backUp(route);
-            }
+            assertThat(backUp(route).getChain()).isEqualTo(3);
+            leaveGap();
+            assertThat(backUp(route).getChain()).isEqualTo(4);
+            pruneAndVerify(route);
 
-            assertThat(end.getChain()).isEqualTo(chain);
-            assertThat(end.getRetention().getKeepMillis()).isEqualTo(BackupSite.NEVER.toMillis());
+            assertThat(site.restore(new Moment.Latest(), 1).state().revision())
+                    .isEqualTo(past.getRevision());
         }
     }
 

@@ -159,10 +159,10 @@ class RollbacksIT extends BackupScenario {
         assertThat(next.getDivergedChain()).isZero();
     }
 
-    /* The disk fits the end of chain 1. If chain 2 shares no run with it, chain 2 may be a clone's. */
+    /* The disk fits the end of chain 1, but so would any copy of it. */
     @ParameterizedTest
-    @CsvSource({"1, 3", "2, 1"})
-    void rollbackReopensNoChainWithAProvenSuccessor(int secondRun, long chain) throws IOException {
+    @ValueSource(ints = {1, 2})
+    void rollbackReopensNoEarlierChain(int secondRun) throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             source.put("kept");
             backUp(route);
@@ -175,7 +175,7 @@ class RollbacksIT extends BackupScenario {
             source.restart();
             route.showRun(3);
 
-            assertThat(backUp(route).getChain()).isEqualTo(chain);
+            assertThat(backUp(route).getChain()).isEqualTo(3);
             pruneAndVerify(route);
         }
     }
@@ -341,9 +341,9 @@ class RollbacksIT extends BackupScenario {
         assertThat(backUp().getDivergedChain()).isEqualTo(2);
     }
 
-    /* Production's term and index also fit the drill's chain. */
+    /* Production's term and index also fit the drill's chain. After its restart, production looks like a copy of old disks. */
     @Test
-    void etcdReturnsToItsChainAfterADrillAtTheSameAddress() throws IOException {
+    void restartedEtcdBeginsANewChainAfterADrillAtTheSameAddress() throws IOException {
         use(true);
         source.put("kept");
         source.restart();
@@ -356,7 +356,7 @@ class RollbacksIT extends BackupScenario {
         source.startOn(production);
         putMany(9);
 
-        assertThat(backUp().getChain()).isOne();
+        assertThat(backUp().getChain()).isEqualTo(3);
     }
 
     /* Only the connection shows a run, and it must not hide the newer chain. */

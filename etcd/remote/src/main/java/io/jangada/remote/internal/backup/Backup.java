@@ -264,9 +264,6 @@ public final class Backup {
                 ? new ChainEnd(gap == null ? ChainState.CURRENT : ChainState.GAP, current.last(),
                         gap == null ? "" : Calls.text(gap))
                 : null;
-        if (current.isWriter()) {
-            job.history().leftAsWriter(current.last().header());
-        }
         current.close();
         recorder = null;
         gap = null;

@@ -40,12 +40,15 @@ record Candidates(List<Chain> chains, Side source) {
         return newest;
     }
 
-    /** The newest other chain whose content the source has, although there is a {@code doubt} about the {@code first} one. */
+    /**
+     * The newest other chain whose content the source has, although there is a {@code doubt} about the {@code first} one. An older chain
+     * needs a common run too. A copy of old disks has the same content, and its writer would prune production's past by its own period.
+     */
     Optional<Chain> fallback(Chain first, Doubt doubt, HistoryProof proof) throws IOException {
         for (Chain chain : chains.reversed()) {
             // A source that has diverged from its run's chain was rolled back. So a newer chain that looks like a drill's can be its own.
             boolean mayBeOwn = chain.number() < first.number()
-                    ? isOpen(chain) && (hasRun(chain) || !isOfADrill(chain))
+                    ? isOpen(chain) && hasRun(chain)
                     : chain.number() > first.number() && doubt.isDivergence() && isOpen(chain)
                             && mayBePast(chain);
             if (mayBeOwn && chain.hasIntactEnd() && mayReturnTo(chain, doubt)

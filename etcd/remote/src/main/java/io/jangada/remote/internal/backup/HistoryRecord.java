@@ -25,8 +25,6 @@ final class HistoryRecord {
     private final BackupSettings settings;
     private final Progress progress;
     private boolean hasStoodBy;
-    /** The last segment of the chain that this command has left as its writer. It marks no stop, and so looks like a live writer's. */
-    private BackupHeader ownEnd = BackupHeader.getDefaultInstance();
     private String lastNotice = "";
     private Proposal proposal = new Proposal(0, List.of(), List.of());
     private Raise raise = new Raise(0, 0, 0);
@@ -45,10 +43,6 @@ final class HistoryRecord {
     /** Another command may be writing. From now on, this one never shortens the period, even in a later chain. */
     synchronized void stoodBy() {
         hasStoodBy = true;
-    }
-
-    synchronized void leftAsWriter(BackupHeader last) {
-        ownEnd = last;
     }
 
     /** Completes the header with the number 0 of a new chain. Blocks while it reads the chains. */
@@ -71,9 +65,6 @@ final class HistoryRecord {
             progress.say("the new chain gets the retention period "
                     + Coverage.periodText(first.getRetention().getKeepMillis())
                     + " of an earlier chain. To choose the period, pass --keep");
-        } else if (wantsLessThan(first.build())) {
-            yieldToOtherWriters(first.build(),
-                    inventory.chains().stream().map(ChainFacts::end).toList());
         }
     }
 
@@ -81,29 +72,6 @@ final class HistoryRecord {
     void resume(BackupHeader last, List<Chain> chains, Side source) throws IOException {
         if (settings.keep().isEmpty()) {
             findLongerPeriod(last, chains, source);
-        } else if (!ChainFacts.of(last).hasPeriod() || wantsLessThan(last)) {
-            yieldToOtherWriters(last, ReadableEnds.of(
-                    chains.stream().filter(chain -> chain.number() != last.getChain()).toList()));
-        }
-    }
-
-    private boolean wantsLessThan(BackupHeader header) {
-        return settings.keep()
-                .filter(keep -> keep.toMillis() < header.getRetention().getKeepMillis())
-                .isPresent();
-    }
-
-    /*
-     * While another chain has a writer, the source may be a copy of production's old disks, and its chains production's past. A restore can
-     * change the cluster ID, so each chain counts from the first one with the source's ID on.
-     */
-    private synchronized void yieldToOtherWriters(BackupHeader own, List<BackupHeader> ends) {
-        long firstChain = ends.stream().filter(end -> end.getCluster() == own.getCluster())
-                .mapToLong(BackupHeader::getChain).reduce(own.getChain(), Math::min);
-        if (ends.stream().filter(end -> !end.equals(ownEnd))
-                .anyMatch(end -> end.getChain() >= firstChain
-                        && !new Takeover(end, settings.clock().millis(), settings).isDue())) {
-            stoodBy();
         }
     }
 
