@@ -78,8 +78,7 @@ final class HostLifecycle
         if (lateUsers.isEmpty()) {
             shutdown.run();
         } else {
-            beans.shutDownAfterUsers(); // Lazy beans may have come since the start.
-            beans.shutDownBeforeOthers();
+            beans.shutDownBetweenUsersAndOthers(shutdown);
             LOGGER.log(Level.INFO,
                     "delaying the shutdown of the Raft member until Spring has destroyed these"
                             + " beans, whose destroy methods may still need the member: {0}",

@@ -7,24 +7,22 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.StateMachine;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.Lifecycle;
 import org.springframework.util.StringUtils;
 
 /** The beans that a member needs, and the beans that use it, directly or through others. For the thread that starts or stops the context. */
 record RelatedBeans(ConfigurableListableBeanFactory factory) {
+    private static final String SHUTDOWN_STEP = "raftShutdownStep";
     private static final List<Class<?>> STATE_TYPES = List.of(StateMachine.class, MemoryState.class,
             DirectoryState.class);
 
@@ -54,49 +52,31 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
     }
 
     /**
-     * Makes Spring stop the member before it destroys any bean other than its users: each may be a state. Call it only while the context
-     * closes, because the end of any such bean then stops the member.
+     * Makes Spring run {@code shutdown} after it has destroyed the member's users, and before it destroys any other bean: each may be a
+     * state. Call it only while the context closes, because the end of any such bean then stops the member.
      */
-    void shutDownBeforeOthers() {
-        Set<String> earlier = users();
-        earlier.addAll(own());
-        for (String own : names(HostShutdown.class)) {
-            Arrays.stream(factory.getSingletonNames()).filter(name -> !earlier.contains(name))
-                    .forEach(other -> factory.registerDependentBean(other, own));
+    void shutDownBetweenUsersAndOthers(HostShutdown shutdown) {
+        // The step has a name of its own. A state may depend on the shutdown's bean, and Spring would break that cycle at the state.
+        Set<String> users = users();
+        for (String name : factory.getSingletonNames()) {
+            if (users.contains(name)) {
+                factory.registerDependentBean(SHUTDOWN_STEP, name);
+            } else {
+                factory.registerDependentBean(name, SHUTDOWN_STEP);
+            }
+        }
+        if (factory instanceof DefaultSingletonBeanRegistry registry) {
+            registry.registerDisposableBean(SHUTDOWN_STEP, shutdown);
         }
     }
 
     /* A state may depend on the host too, but must outlast its group. So must all that it needs. */
     private Set<String> users() {
+        List<String> states = STATE_TYPES.stream().flatMap(type -> names(type).stream()).toList();
         Set<String> users = dependents();
-        List<String> states = new ArrayList<>(users.stream().filter(this::mayBeStorage).toList());
-        STATE_TYPES.forEach(type -> states.addAll(names(type)));
         states.forEach(users::remove);
         users.removeAll(reached(states, factory::getDependenciesForBean));
         return users;
-    }
-
-    /*
-     * Spring makes each @Bean depend on its configuration class, and so on a host that this class has injected. If such a bean has no other
-     * path to the host, and is passed to a bean of the same class, it is probably the database of a group that the other bean starts.
-     */
-    private boolean mayBeStorage(String name) {
-        String configuration = configurationOf(name);
-        if (configuration == null || Arrays.stream(factory.getDependentBeans(name))
-                .noneMatch(other -> configuration.equals(configurationOf(other)))) {
-            return false;
-        }
-        List<String> injected = Arrays.stream(factory.getDependenciesForBean(name))
-                .filter(other -> !other.equals(configuration) && !own().contains(other)).toList();
-        Set<String> needed = reached(injected, factory::getDependenciesForBean);
-        needed.addAll(injected);
-        return Collections.disjoint(needed, names(RaftHost.class));
-    }
-
-    private @Nullable String configurationOf(String name) {
-        return factory.containsBeanDefinition(name)
-                ? factory.getBeanDefinition(name).getFactoryBeanName()
-                : null;
     }
 
     private Set<String> dependents() {

@@ -236,19 +236,8 @@ class HostLifecycleTest {
             this.stopped = stopped;
         }
 
-        /** Stands for a database that is no state itself. */
         @Bean
-        HostUser database() {
-            return new HostUser(host, stopped);
-        }
-
-        @Bean
-        Object shard(HostUser database) {
-            return List.of(database);
-        }
-
-        @Bean
-        ClosingState state() {
+        ClosingState state(RaftNode<?> ofTheStarter) {
             return new ClosingState(new HostUser(host, stopped));
         }
     }
@@ -272,7 +261,7 @@ class HostLifecycleTest {
     }
 
     @Test
-    void statesAndDatabasesCloseAfterTheMemberAlthoughTheyDependOnTheHost() {
+    void aStateClosesAfterTheMemberAlthoughItDependsOnTheHostAndTheNode() {
         List<Boolean> ofStates = new ArrayList<>();
         List<Boolean> ofUser = new ArrayList<>();
 
@@ -282,7 +271,7 @@ class HostLifecycleTest {
         }).run(context -> assertThat(context).hasNotFailed());
 
         assertThat(ofUser).containsExactly(false);
-        assertThat(ofStates).containsExactly(true, true);
+        assertThat(ofStates).containsExactly(true);
     }
 
     /** Knows only the host. */
