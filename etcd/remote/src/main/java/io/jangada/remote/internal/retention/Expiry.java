@@ -76,7 +76,7 @@ public final class Expiry {
         for (ChainFacts chain : inventory.ofCluster(own.end().getCluster()).reversed()) {
             lineage.successor(chain.number()).ifPresent(next -> {
                 Long nextMillis = periods.get(next.number());
-                if (nextMillis != null && Lineage.hasSameSource(chain, next)) {
+                if (nextMillis != null && lineage.replacesPeriod(chain, next, own)) {
                     periods.put(chain.number(), nextMillis);
                 } else if (nextMillis != null && hasEnded(chain)) {
                     periods.put(chain.number(), Math.max(nextMillis, chain.keepMillis()));

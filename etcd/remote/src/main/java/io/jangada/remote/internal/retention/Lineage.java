@@ -138,8 +138,22 @@ public final class Lineage {
                 .orElse(true);
     }
 
-    /** Whether the period of {@code next} replaces the period of {@code chain}. Release 0.5.0 had one period for all its chains. */
-    static boolean hasSameSource(ChainFacts chain, ChainFacts next) {
+    /**
+     * Whether the writer of {@code own} may apply the period of {@code next} to its predecessor {@code chain}. Without a common run, the
+     * successor may be a clone's. Production's chain would then lie between the two, or be newer than the writer's.
+     */
+    boolean replacesPeriod(ChainFacts chain, ChainFacts next, ChainFacts own) {
+        boolean hasRival = chains.stream()
+                .filter(other -> ancestry(other).containsLastSegments(chain.number()))
+                .map(ChainFacts::number).anyMatch(
+                        other -> other > own.number()
+                                || (other > chain.number() && other < next.number()));
+        return hasSameSource(chain, next)
+                && (!hasRival || ancestry(next).getSameRunList().contains(chain.number()));
+    }
+
+    /* Release 0.5.0 had one period for all its chains. */
+    private static boolean hasSameSource(ChainFacts chain, ChainFacts next) {
         return next.end().getRetention().hasAncestry()
                 ? ancestry(next).getSameSourceList().contains(chain.number())
                 : chain.number() < next.number() && !chain.end().hasRetention();

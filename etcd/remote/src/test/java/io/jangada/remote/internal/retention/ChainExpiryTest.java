@@ -57,6 +57,28 @@ class ChainExpiryTest {
     }
 
     @Test
+    void cloneStopsShorteningAChainOnceProductionHasBegunAnother() throws IOException {
+        first.keep(1_000);
+        first.run(1);
+        ModelChain clone = dest.beginAfter(first, Source.RESTARTED);
+        dest.beginAfter(first, Source.RESTORED).run(1);
+        clone.keep(1);
+        clone.run(30);
+        assertThat(dest.chains).contains(first);
+    }
+
+    @Test
+    void copyOfOldDisksDoesNotShortenTheChainBeforeARestore() throws IOException {
+        first.keep(1_000);
+        first.run(1);
+        dest.beginAfter(first, Source.RESTORED).run(1);
+        ModelChain copy = dest.beginAfter(first, Source.RESTARTED);
+        copy.keep(1);
+        copy.run(30);
+        assertThat(dest.chains).contains(first);
+    }
+
+    @Test
     void chainWithoutARecordStaysWholeForTheDefaultPeriod() throws IOException {
         first.keep(1_000);
         first.run(30);

@@ -124,7 +124,7 @@ class RandomExpiryTest {
             for (ModelChain chain : line) {
                 long periodMillis = own.keepMillis();
                 for (int i = line.indexOf(chain); i < line.size() - 1; i++) {
-                    if (line.get(i + 1).source == Source.RESTORED) {
+                    if (line.get(i + 1).source == Source.RESTORED || mayBeAClone(line, i + 1)) {
                         boolean isSilent = ageMillis(line.get(i).end.build(), own,
                                 clockMillis) > HOUR_MILLIS;
                         periodMillis = Math.max(periodMillis,
@@ -144,6 +144,16 @@ class RandomExpiryTest {
                 }
             }
             return cuts;
+        }
+
+        /* Beside a drill at its addresses, a restarted production looks like a clone beside a restored production. */
+        private boolean mayBeAClone(List<ModelChain> line, int at) {
+            return line.get(at).source == Source.RESTARTED && dest.chains.stream()
+                    .filter(other -> other.source == Source.RESTORED && !line.contains(other))
+                    .map(ModelChain::number)
+                    .anyMatch(drill -> drill > line.getLast().number()
+                            || (drill > line.get(at - 1).number()
+                                    && drill < line.get(at).number()));
         }
 
         private static long ageMillis(BackupHeader moment, ModelChain own, long clockMillis) {
