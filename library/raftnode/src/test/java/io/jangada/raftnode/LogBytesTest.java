@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class LogBytesTest {
     private static final long LOG_BYTES_MAX = 1 << 20;
+    /** Two steps of the eviction, and a little more. */
+    private static final long TAIL_BYTES_MAX = 300 << 10;
     private static final String LARGE = "x".repeat(10_000);
 
     private static GroupLimits limits() {
@@ -35,9 +37,9 @@ final class LogBytesTest {
             cluster.write(leader, i + " " + LARGE);
             RaftStatus status = cluster.node(leader).status();
             long kept = status.applied() - status.firstIndex() + 1;
-            // A snapshot is being made while the next few entries come.
+            // The limit counts once before the last snapshot, and once after it. The next few entries come while a snapshot is made.
             assertThat(kept * LARGE.length()).as("kept at %s", i)
-                    .isLessThan(LOG_BYTES_MAX + 10L * LARGE.length());
+                    .isLessThan(2 * LOG_BYTES_MAX + 10L * LARGE.length());
         }
         long first = cluster.node(cluster.leader()).status().firstIndex();
         assertThat(first).isGreaterThan(100);
@@ -87,12 +89,84 @@ final class LogBytesTest {
             cluster.write(1, LARGE);
         }
         assertThat(cluster.node(1).status().firstIndex()).isEqualTo(2);
-        assertThat(cluster.logBytes(1)).isGreaterThan(400L * LARGE.length());
+    }
+
+    @Test
+    void onlyTheLeaderKeepsAppliedEntriesAndOnlyWhileAFollowerLags() throws Exception {
+        Cluster cluster = Cluster.of(3);
+        long leader = cluster.awaitLeader();
+        long away = leader % 3 + 1;
+        writeLarge(cluster, 100);
+        assertThat(List.of(1L, 2L, 3L)).allMatch(id -> cluster.logBytes(id) < TAIL_BYTES_MAX);
+
+        cluster.stop(away);
+        writeLarge(cluster, 100);
+        assertThat(cluster.logBytes(leader)).isGreaterThan(100L * LARGE.length());
+        assertThat(cluster.logBytes(away % 3 + 1)).isLessThan(TAIL_BYTES_MAX);
+
+        Journal back = cluster.start(away, GroupStart.NEW).journal();
+        cluster.await(() -> back.lines().size() == 200, "caught up");
+        writeLarge(cluster, 30);
+        assertThat(cluster.logBytes(leader)).isLessThan(TAIL_BYTES_MAX);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "5"})
+    void aFollowerThatLagsAcrossASnapshotAndAFailoverGetsEvictedEntries(int restSeconds)
+            throws Exception {
+        Cluster cluster = Cluster.of(3, group -> group.snapshotCount(100));
+        long leader = cluster.awaitLeader();
+        long away = leader % 3 + 1;
+        cluster.write(leader, "first");
+        cluster.stop(away);
+        writeLarge(cluster, 95);
+        cluster.loops.runFor(Duration.ofSeconds(restSeconds));
+        writeLarge(cluster, 55);
+        cluster.crash(leader);
+
+        Journal back = cluster.start(away, GroupStart.NEW).journal();
+
+        cluster.await(() -> back.lines().size() == 151, "caught up");
+        assertThat(cluster.node(away).status().firstIndex()).as("without a snapshot").isEqualTo(2);
+    }
+
+    @Test
+    void snapshotsFollowTheSizeOfTheLogAndNotWhatMemoryHolds() throws Exception {
+        Cluster cluster = Cluster.of(1, group -> group.limits(limits()));
+        cluster.awaitLeader();
+        List<AppliedState> taken = observeSnapshots(cluster);
+
+        for (int burst = 0; burst < 8; burst++) {
+            writeLarge(cluster, 40);
+            cluster.loops.runFor(Duration.ofSeconds(5));
+        }
+
+        assertThat(taken).hasSize((int) (320L * LARGE.length() / LOG_BYTES_MAX));
+        long keptCount = lastOf(taken).index() - cluster.node(1).status().firstIndex() + 1;
+        assertThat(keptCount * LARGE.length()).isBetween(LOG_BYTES_MAX * 9 / 10,
+                LOG_BYTES_MAX * 11 / 10);
+    }
+
+    private static void writeLarge(Cluster cluster, int count) {
+        for (int i = 0; i < count; i++) {
+            cluster.write(cluster.leader(), LARGE);
+        }
+    }
+
+    private static List<AppliedState> observeSnapshots(Cluster cluster) {
+        List<AppliedState> taken = new ArrayList<>();
+        cluster.node(1).addObserver(new RaftObserver() {
+            @Override
+            public void snapshotTaken(AppliedState at) {
+                taken.add(at);
+            }
+        });
+        return taken;
     }
 
     @ParameterizedTest
     @CsvSource({"false", "true"})
-    void aQuietLogLeavesMemoryIfTheHostHasOtherGroups(boolean hasOthers) throws Exception {
+    void aQuietLogLeavesMemory(boolean hasOthers) throws Exception {
         Cluster cluster = Cluster.of(3);
         for (long id = 1; hasOthers && id <= 3; id++) {
             cluster.startGroup(id, 2, GroupStart.NEW);
@@ -107,7 +181,7 @@ final class LogBytesTest {
 
         cluster.loops.runFor(Duration.ofSeconds(5));
 
-        assertThat(cluster.logBytes(leader) <= 512).isEqualTo(hasOthers);
+        assertThat(cluster.logBytes(leader)).isLessThanOrEqualTo(512);
         Journal back = cluster.start(away, GroupStart.NEW).journal();
         cluster.await(() -> back.lines().size() == 81, "caught up");
         assertThat(cluster.node(away).status().firstIndex()).as("without a snapshot").isEqualTo(2);
@@ -123,20 +197,15 @@ final class LogBytesTest {
         cluster.hostOptions = host -> host.logDiskBytesMax(diskMib << 20);
         cluster.start(1, GroupStart.NEW);
         cluster.awaitLeader();
-        List<AppliedState> taken = new ArrayList<>();
-        cluster.node(1).addObserver(new RaftObserver() {
-            @Override
-            public void snapshotTaken(AppliedState at) {
-                taken.add(at);
-            }
-        });
+        List<AppliedState> taken = observeSnapshots(cluster);
 
         for (int i = 0; i < 800; i++) {
             cluster.write(1, LARGE);
         }
 
         long lastGap = lastOf(taken).index() - taken.get(taken.size() - 2).index();
-        assertThat(lastGap * LARGE.length() > LOG_BYTES_MAX / 2).as("%s", taken).isEqualTo(grows);
+        assertThat(lastGap * LARGE.length() > LOG_BYTES_MAX * 11 / 10).as("%s", taken)
+                .isEqualTo(grows);
     }
 
     @Test

@@ -4,14 +4,15 @@ package io.jangada.raft.storage;
 import java.util.ArrayDeque;
 
 /**
- * A pool of arrays for packed logs. It keeps returned arrays for reuse, up to a limit. All logs of
- * a thread share one pool. Belongs to that thread.
+ * A pool of arrays for packed logs. It keeps returned arrays for reuse, up to a limit, and frees them
+ * once no log has packed entries. All logs of a thread share one pool. Belongs to that thread.
  */
 public final class SlabPool {
     private final ArrayDeque<Slab> spares = new ArrayDeque<>();
     private final ArrayDeque<Slab> largeSpares = new ArrayDeque<>();
     private final long bytesMax;
     private long bytes;
+    private long lentCount;
 
     /**
      * An empty pool.
@@ -31,6 +32,7 @@ public final class SlabPool {
      * @param logBytes the current size of the log
      */
     Slab take(int payloadBytes, long logBytes) {
+        lentCount++;
         int capacity = payloadBytes <= Slab.BYTES / 4 ? Slab.BYTES : Slab.LARGE_BYTES;
         boolean isAlone = payloadBytes > capacity / 4
                 || (capacity == Slab.LARGE_BYTES && logBytes < capacity);
@@ -49,7 +51,12 @@ public final class SlabPool {
     void give(Slab slab) {
         int capacity = slab.capacity();
         boolean isShared = capacity == Slab.BYTES || capacity == Slab.LARGE_BYTES;
-        if (isShared && bytes + capacity <= bytesMax) {
+        lentCount--;
+        if (lentCount == 0) {
+            spares.clear();
+            largeSpares.clear();
+            bytes = 0;
+        } else if (isShared && bytes + capacity <= bytesMax) {
             bytes += capacity;
             spares(capacity).add(slab);
         }

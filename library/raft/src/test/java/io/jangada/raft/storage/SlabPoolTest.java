@@ -3,9 +3,8 @@ package io.jangada.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Arrays come back from the pool, up to its bound. */
@@ -14,17 +13,26 @@ final class SlabPoolTest {
     @Test
     void keepsNoMoreThanItsBound() {
         var pool = new SlabPool(3L * Slab.BYTES);
-        Set<Slab> given = Collections.newSetFromMap(new IdentityHashMap<>());
-        for (int i = 0; i < 10; i++) {
-            Slab slab = new Slab(Slab.BYTES);
-            given.add(slab);
-            pool.give(slab);
-        }
-        pool.give(new Slab(17)); // An array that was sized for a single entry.
-        pool.give(new Slab(Slab.LARGE_BYTES));
+        var ignored = pool.take(1, 0); // Another log keeps the pool in use.
+        List<Slab> given = Stream.generate(() -> pool.take(1, 0)).limit(10).toList();
+        Slab single = pool.take(Slab.LARGE_BYTES / 2, 0);
+        Slab large = pool.take(Slab.BYTES, Slab.LARGE_BYTES);
+        pool.give(single);
+        given.forEach(pool::give);
+        pool.give(large);
         for (int i = 0; i < 3; i++) {
             assertThat(given).contains(pool.take(1, 0));
         }
+        assertThat(given).doesNotContain(pool.take(1, 0));
+    }
+
+    @Test
+    void freesItsArraysWhenNoLogHasOne() {
+        var pool = new SlabPool(3L * Slab.BYTES);
+        List<Slab> given = List.of(pool.take(1, 0), pool.take(1, 0));
+
+        given.forEach(pool::give);
+
         assertThat(given).doesNotContain(pool.take(1, 0));
     }
 

@@ -164,7 +164,7 @@ public final class OpenHost {
         writer = new WalWriter(wal, walLoop, instruments, from.logDiskBytesMax());
         scheduler = new FairScheduler(nodeLoop, fileWork, network::isCongested,
                 from.applyThreads());
-        logMemory = new LogMemory(LOGS_BYTES_MAX, groups::count);
+        logMemory = new LogMemory(LOGS_BYTES_MAX);
         snapshots = new SnapshotDirectory(store, from.disk(), from.clusterId(), fileWork);
         sharedSnapshots = new Snapshots.Shared(snapshots, new SnapshotSlots(nodeLoop, clock),
                 new SaveWatch(snapshots),

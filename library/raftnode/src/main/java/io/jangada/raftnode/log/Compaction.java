@@ -9,6 +9,7 @@ import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.storage.GroupStorage;
+import io.jangada.raftnode.storage.LogMemory;
 import io.jangada.wal.SnapshotMark;
 import java.util.function.Consumer;
 
@@ -67,18 +68,19 @@ public final class Compaction {
         return Math.min(stateBytes, roomBytes) / 4;
     }
 
-    /** Records that the state {@code at} is durable. A few entries stay in memory, for followers that lag a little. */
+    /** Records that the state {@code at} is durable. A few entries stay on the disk, for followers that lag a little. */
     void durable(AppliedState at, long made) {
-        long bytesMax = storage.bytesMax();
         long toMax = Math.min(at.index(), group.core().basicStatus().applied());
         durable = at;
         wanted = Math.min(toMax, Math.max(forced, Math.max(toMax - group.config().catchUpEntries(),
-                storage.indexBefore(bytesMax / 2))));
-        storage.unloadTo(wanted);
-        appliedBytes = wanted == toMax
-                ? 0
-                : Math.min(storage.bytes(), bytesMax - bytesMax / 8);
+                storage.indexBefore(catchUpBytes()))));
+        appliedBytes = 0;
         compact(made);
+    }
+
+    /* The limit of the entries that stay behind a snapshot. A small log keeps a larger part of its size. */
+    private long catchUpBytes() {
+        return Math.min(storage.bytesMax(), (storage.bytesMax() + LogMemory.GROUP_BYTES_MIN) / 2);
     }
 
     /**

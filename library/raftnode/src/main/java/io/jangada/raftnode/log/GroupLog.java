@@ -48,7 +48,7 @@ public final class GroupLog implements GroupPart, WalClient {
     public static final int OPEN_MAX = 1_000;
     /** About the memory that an entry takes beyond its encoded size. */
     private static final long ENTRY_BYTES = 16;
-    /** A group that has not used its log for this long frees its memory. The only group of a host keeps it. */
+    /** A group that has not used its log for this long frees its memory. */
     private static final long TRIM_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Group group;
@@ -65,6 +65,8 @@ public final class GroupLog implements GroupPart, WalClient {
     private ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
     /** The append whose snapshot the state machine is restoring. */
     private @Nullable StorageAppend restoring;
+    /** Null while the log is quiet. */
+    private @Nullable Eviction eviction;
     private boolean isTrimScheduled;
     private long useCount;
     /** Whether the disk still has a log that begins beyond the state, and that the {@link GroupRecovery} has left out. */
@@ -141,7 +143,7 @@ public final class GroupLog implements GroupPart, WalClient {
 
     /* The group may sleep by then, so this needs a timer and not ticks. */
     private void scheduleTrim() {
-        if (!isTrimScheduled && storage.isMemoryShared()) {
+        if (!isTrimScheduled) {
             isTrimScheduled = true;
             effects.accept(new GroupEffect.Schedule(new GroupEvent.TrimDue(), TRIM_NANOS));
         }
@@ -152,6 +154,7 @@ public final class GroupLog implements GroupPart, WalClient {
         isTrimScheduled = false;
         if (useCount == storage.useCount()) {
             storage.trim();
+            eviction = null;
             durable = new ArrayDeque<>(durable);
             return true;
         }
@@ -354,7 +357,10 @@ public final class GroupLog implements GroupPart, WalClient {
             storage.applied(apply.entries());
             bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
         }
-        storage.pack(done.index());
+        if (eviction == null) {
+            eviction = new Eviction(group, storage);
+        }
+        eviction.applied(done.index(), bytes);
         return compaction.applied(bytes, stateBytes);
     }
 

@@ -154,7 +154,7 @@ public final class GroupRecovery {
     public static Recovered stopped(GroupConfig config, StateMachine<?> machine,
             SnapshotStore snapshots, LogWriter marks, StoredGroup stored) throws IOException {
         var storage = new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0),
-                config.limits().logBytesMax(), new LogMemory(PAGE_BYTES, () -> 1),
+                config.limits().logBytesMax(), new LogMemory(PAGE_BYTES),
                 new FairScheduler(Runnable::run, Runnable::run, peer -> false).newFlow());
         return new GroupRecovery(config, machine, snapshots, stored, marks, null)
                 .recover(storage, FileRestore.NONE, null);

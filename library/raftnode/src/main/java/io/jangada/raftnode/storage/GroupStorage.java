@@ -25,7 +25,7 @@ import java.util.TreeSet;
 
 /**
  * The stable log of a group (ADR 15). Memory has the newest entries, and all that are not committed. Of the older ones, this class keeps only
- * the terms and the changes of membership; {@link Pages} reads them back. Belongs to the node loop, once the group runs.
+ * the terms, the sizes and the changes of membership; {@link Pages} reads them back. Belongs to the node loop, once the group runs.
  */
 public final class GroupStorage implements Storage {
     /** About the memory that an entry takes beyond its payload. */
@@ -42,6 +42,7 @@ public final class GroupStorage implements Storage {
     /** The first index of each term. The first key is the index before the log's first entry. */
     private final TreeMap<Long, Long> terms = new TreeMap<>(Map.of(0L, 0L));
     private final TreeSet<Long> confChanges = new TreeSet<>();
+    private final LogSizes sizes;
     private long firstIndex = 1;
     private long lastTerm;
     private long applied;
@@ -59,6 +60,7 @@ public final class GroupStorage implements Storage {
         memory = new MemoryStorage(source, slabs);
         pages = new Pages(flow::mayRead);
         ownBytesMax = bytesMax;
+        sizes = new LogSizes(bytesMax);
         this.hostMemory = hostMemory;
         share = hostMemory.newShare(this::giveBack);
         this.flow = flow;
@@ -151,12 +153,9 @@ public final class GroupStorage implements Storage {
         return memory.firstIndex();
     }
 
-    /**
-     * The last index after which the entries in memory take at least {@code bytes}. If all of them
-     * take less, the index before the first.
-     */
+    /** An index after which the log has a little more than {@code bytes}, which is at most {@link #bytesMax}; 0 if it has less. */
     public long indexBefore(long bytes) {
-        return Math.max(memory.indexBefore(bytes), memory.firstIndex() - 1);
+        return sizes.indexBefore(bytes);
     }
 
     /** The approximate size of the newest entries, which are in memory. */
@@ -257,11 +256,6 @@ public final class GroupStorage implements Storage {
         flow.leave();
     }
 
-    /** Whether the host has other groups. */
-    public boolean isMemoryShared() {
-        return hostMemory.isShared();
-    }
-
     private void shareMemory() {
         count();
         if (!share.makeRoom()) {
@@ -305,6 +299,7 @@ public final class GroupStorage implements Storage {
         if (from <= lastIndex()) {
             terms.tailMap(from, true).clear();
             confChanges.tailSet(from, true).clear();
+            sizes.truncate(from);
             lastTerm = terms.lastEntry().getValue();
         }
         for (int i = (int) (from - added.get(0).index()); i < added.size(); i++) {
@@ -316,12 +311,14 @@ public final class GroupStorage implements Storage {
             if (entry.type() != EntryType.NORMAL) {
                 confChanges.add(entry.index());
             }
+            sizes.add(entry.index(), entry.data().size());
         }
     }
 
     /** See {@link MemoryStorage#pack}. */
     public void pack(long index) {
         memory.pack(index);
+        count();
     }
 
     /** Lets the committed entries up to {@code index} leave memory. The log still has them. */
@@ -362,6 +359,7 @@ public final class GroupStorage implements Storage {
         terms.clear();
         terms.put(received.index(), lastTerm);
         confChanges.clear();
+        sizes.truncate(0);
         firstIndex = received.index() + 1;
         pages.dropTo(Long.MAX_VALUE);
     }

@@ -5,7 +5,6 @@ import io.jangada.raft.storage.MemoryStorage;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -22,7 +21,6 @@ public final class LogMemory {
     private static final int RECLAIMS_MAX = 16;
 
     private final long bytesMax;
-    private final IntSupplier groupCount;
     private final AtomicLong bytes = new AtomicLong();
     private final Set<Share> active = new LinkedHashSet<>();
     /** The sum of the active groups' latest writes. It is halved when it exceeds the memory, so old writes fade without a clock. */
@@ -34,14 +32,8 @@ public final class LogMemory {
      *
      * @param bytesMax for all logs together
      */
-    public LogMemory(long bytesMax, IntSupplier groupCount) {
+    public LogMemory(long bytesMax) {
         this.bytesMax = bytesMax;
-        this.groupCount = groupCount;
-    }
-
-    /** Whether the host has more than one group. */
-    public boolean isShared() {
-        return groupCount.getAsInt() > 1;
     }
 
     /** Whether all logs together are too large. Any thread. */

@@ -6,7 +6,7 @@ import static io.jangada.raft.internal.Sequences.lastOf;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.storage.EntrySlices;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -20,9 +20,9 @@ public final class Pages {
     /** One for the state machine, and the others for followers. */
     static final int COUNT_MAX = 4;
 
-    private final ArrayDeque<List<Entry>> loaded = new ArrayDeque<>(0);
+    private final List<List<Entry>> loaded = new ArrayList<>();
     /** The first indexes of the pages to read. The first of them is being read. */
-    private final ArrayDeque<Long> wanted = new ArrayDeque<>(0);
+    private final List<Long> wanted = new ArrayList<>();
     private final BooleanSupplier mayRead;
     private LongConsumer reader = from -> {};
 
@@ -57,15 +57,15 @@ public final class Pages {
 
     /** Ends the current read. {@code page} is empty if the log no longer has the entries. */
     public void loaded(List<Entry> page) {
-        wanted.remove();
+        wanted.remove(0);
         if (!page.isEmpty()) {
             loaded.add(page);
         }
         if (loaded.size() > COUNT_MAX) {
-            loaded.remove();
+            loaded.remove(0);
         }
         if (!wanted.isEmpty()) {
-            reader.accept(wanted.getFirst());
+            reader.accept(wanted.get(0));
         }
     }
 

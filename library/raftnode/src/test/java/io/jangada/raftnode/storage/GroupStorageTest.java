@@ -32,7 +32,7 @@ final class GroupStorageTest {
     });
     private final FairScheduler turns = new FairScheduler(nodeLoop, loops.background(),
             peer -> false);
-    private final LogMemory memory = new LogMemory(HOST_BYTES, () -> GROUPS);
+    private final LogMemory memory = new LogMemory(HOST_BYTES);
     private final List<GroupStorage> logs = Stream
             .generate(() -> new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0), 64 << 20,
                     memory, turns.newFlow()))
