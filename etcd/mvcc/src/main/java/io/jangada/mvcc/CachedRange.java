@@ -4,8 +4,10 @@ package io.jangada.mvcc;
 import com.google.protobuf.ByteString;
 import io.jangada.mvcc.RangeOptions.Content;
 import io.jangada.mvcc.backend.ByteOrder;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * All keys in [from, to), as a list has read them at {@code revision}. Immutable.
@@ -21,6 +23,8 @@ record CachedRange(ByteString from, ByteString to, long revision, Content conten
     private static final int RANGE_OBJECTS_BYTES = 320;
     private static final int KEY_OBJECTS_BYTES = 104;
     private static final int VALUE_OBJECTS_BYTES = 80;
+    /** An update gives up beyond this many bytes of new key-values, because no limit of the request covers them. */
+    static final int UPDATE_BYTES_MAX = 256 << 10;
 
     /** Copies the bounds, which may be slices of a large request. */
     static CachedRange of(ByteString from, ByteString to, long revision, Content content,
@@ -43,7 +47,8 @@ record CachedRange(ByteString from, ByteString to, long revision, Content conten
         return bytes;
     }
 
-    private static ByteString copy(ByteString bytes) {
+    /** A copy that keeps no larger array in memory. */
+    static ByteString copy(ByteString bytes) {
         return ByteString.copyFrom(bytes.asReadOnlyByteBuffer());
     }
 
@@ -60,6 +65,34 @@ record CachedRange(ByteString from, ByteString to, long revision, Content conten
     /** The part [start, end), which must lie within this range. */
     CachedRange part(ByteString start, ByteString end) {
         return of(start, end, revision, content, within(start, end));
+    }
+
+    /**
+     * This range at {@code atRevision}, which {@code state} can read; empty if that takes more than {@link #UPDATE_BYTES_MAX}.
+     *
+     * @param changed has all keys that differ between the two revisions
+     */
+    Optional<CachedRange> at(long atRevision, List<ByteString> changed, Reads state) {
+        RangeOptions options = new RangeOptions(atRevision, 0, content);
+        List<KeyValue> updated = new ArrayList<>(keyValues.size());
+        long readBytes = 0;
+        int next = 0;
+        for (ByteString key : changed.stream().distinct().sorted(ByteOrder.UNSIGNED).toList()) {
+            int position = countBefore(key);
+            updated.addAll(keyValues.subList(next, position));
+            boolean wasPresent = position < keyValues.size()
+                    && keyValues.get(position).key().equals(key);
+            next = wasPresent ? position + 1 : position;
+            for (KeyValue read : state.page(KeyRange.single(key), options, 1).keyValues()) {
+                updated.add(read);
+                readBytes += read.encodedBytes();
+            }
+            if (readBytes > UPDATE_BYTES_MAX) {
+                return Optional.empty();
+            }
+        }
+        updated.addAll(keyValues.subList(next, keyValues.size()));
+        return Optional.of(of(from, to, atRevision, content, updated));
     }
 
     /** The key-values in [start, end). */

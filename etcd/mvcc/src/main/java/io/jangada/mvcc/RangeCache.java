@@ -2,6 +2,7 @@
 package io.jangada.mvcc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import io.jangada.mvcc.RangeOptions.Content;
 import io.jangada.mvcc.backend.Batch;
 import io.jangada.mvcc.backend.ByteOrder;
@@ -11,18 +12,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges that lists have read recently, and that have not changed since. Clients often poll a prefix. The backend would merge its files
- * and look up each large value again for each list.
+ * The ranges that lists have read recently. Clients often poll a prefix. The backend would merge its files and look up each large value
+ * again for each list. With this cache, a list reads only the keys that have changed since the last one.
  *
- * <p>Invariant: the ranges do not overlap, and each is true from its own revision up to the latest one. Two rules keep it so:
+ * <p>Invariant: the ranges do not overlap, and each has a record of all keys in it that have changed after its revision. Three rules keep
+ * it so:
  * <ol>
- * <li>Before the apply loop publishes a batch, it drops each range in which that batch creates, changes or deletes a key.
- * <li>A reader adds a range only if the revision that it has read is still the latest.
+ * <li>Before the apply loop publishes a batch, it adds each changed key to the record of its range, and to that of the whole store.
+ * <li>A new range takes its first changes from the store's record, because the store may have changed during the read.
+ * <li>A range leaves the cache once its record no longer reaches back to its revision.
  * </ol>
  * A restore or an import reuses revisions, so its state gets a new cache.
  *
@@ -35,41 +37,59 @@ final class RangeCache {
      */
     static final int READ_BYTES_PER_ADMITTED = 32;
     static final int RANGES_MAX = 2_048;
+    /** The limit of a record of changes: some hundred keys. */
+    private static final int CHANGES_BYTES_MAX = 32 << 10;
 
     private final long bytesMax;
-    private final NavigableMap<ByteString, CachedRange> byStart = new TreeMap<>(ByteOrder.UNSIGNED);
+    private final NavigableMap<ByteString, Slot> byStart = new TreeMap<>(ByteOrder.UNSIGNED);
     /** The same ranges, with the least recently used one first. */
-    private final Map<ByteString, CachedRange> byUse = new LinkedHashMap<>(16, 0.75F, true);
-    private long latestRevision;
+    private final Map<ByteString, Slot> byUse = new LinkedHashMap<>(16, 0.75F, true);
+    private final ChangedKeys storeChanges;
     private long bytes;
     /** May be negative. If a range had to wait for its whole size, smaller ones would always come first. */
     private long admissibleBytes;
+
+    private record Slot(CachedRange range, ChangedKeys changes) {
+        long heapBytes() {
+            return range.heapBytes() + changes.heapBytes();
+        }
+
+        boolean serves(long revision) {
+            return changes.reachesBackTo(Math.min(revision, range.revision()));
+        }
+    }
+
+    /** A slot, and the keys in which its range may differ from the revision of a read. */
+    private record Hit(Slot slot, List<ByteString> changed) {}
 
     /** An empty cache of up to {@code bytesMax} of heap, for a store at {@code revision}. */
     RangeCache(long bytesMax, long revision) {
         this.bytesMax = bytesMax;
         this.admissibleBytes = bytesMax;
-        this.latestRevision = revision;
+        this.storeChanges = new ChangedKeys(revision, Math.min(CHANGES_BYTES_MAX, bytesMax));
     }
 
-    /** Drops the ranges that {@code batch} has changed. The store is then at {@code revision}. */
+    /** Records the keys that {@code batch} has changed. The store is then at {@code revision}. */
     synchronized void written(Batch batch, long revision) {
-        latestRevision = revision;
-        if (byStart.isEmpty()) {
-            return;
-        }
         for (Batch.Row row : batch.log(Table.CURRENT)) {
-            CachedRange changed = containing(row.key());
-            if (changed != null) {
-                remove(changed);
+            ByteString key = CachedRange.copy(row.key());
+            storeChanges.add(key, revision);
+            Slot slot = containing(key);
+            if (slot != null) {
+                bytes -= slot.heapBytes();
+                slot.changes.add(key, revision);
+                bytes += slot.heapBytes();
+                if (!slot.serves(revision)) {
+                    remove(slot);
+                }
             }
         }
+        shrink();
     }
 
     /** The result of {@link Reads#page} for a published {@code state}. */
     RangePage page(Reads state, KeyRange range, RangeOptions options, long pageBytesMax) {
-        if (range.isSingle() || range.isEmpty() || options.content() == Content.COUNT
-                || pageBytesMax <= 0) {
+        if (!isList(range, options, pageBytesMax)) {
             return state.page(range, options, pageBytesMax);
         }
         long revision = state.resolved(options.revision());
@@ -86,6 +106,31 @@ final class RangeCache {
         return page;
     }
 
+    /** The result of {@link Reads#measure} for a published {@code state}. */
+    RangeSize measure(Reads state, KeyRange range, RangeOptions options, long pageBytesMax) {
+        RangePage page = isList(range, options, pageBytesMax)
+                ? cachedPage(state, range, options.at(state.resolved(options.revision())),
+                        pageBytesMax)
+                : null;
+        return page == null ? state.measure(range, options, pageBytesMax) : sizeOf(page);
+    }
+
+    private static boolean isList(KeyRange range, RangeOptions options, long pageBytesMax) {
+        return !range.isSingle() && !range.isEmpty() && options.content() != Content.COUNT
+                && pageBytesMax > 0;
+    }
+
+    private static RangeSize sizeOf(RangePage page) {
+        long pageBytes = 0;
+        ByteString last = ByteString.EMPTY;
+        for (KeyValue next : page.keyValues()) {
+            int encodedBytes = next.encodedBytes();
+            pageBytes += CodedOutputStream.computeUInt32SizeNoTag(encodedBytes) + encodedBytes;
+            last = next.key();
+        }
+        return new RangeSize(page.keyValues().size(), pageBytes, last, page.hasMore());
+    }
+
     /** Joins adjacent ranges into a page; null if there is a gap before the page is full. */
     private @Nullable RangePage cachedPage(Reads state, KeyRange range, RangeOptions options,
             long pageBytesMax) {
@@ -93,7 +138,8 @@ final class RangeCache {
         long foundBytes = 0;
         boolean isFull = false;
         ByteString from = range.key();
-        for (CachedRange cached = use(from, options); cached != null; cached = use(from, options)) {
+        CachedRange cached = use(state, from, options);
+        for (; cached != null; cached = use(state, from, options)) {
             for (KeyValue next : cached.within(from, range.end())) {
                 if (isFull) {
                     return new RangePage(found, true);
@@ -114,15 +160,45 @@ final class RangeCache {
                 : null;
     }
 
-    private synchronized @Nullable CachedRange use(ByteString key, RangeOptions options) {
-        CachedRange cached = containing(key);
-        if (cached == null || cached.revision() > options.revision()
-                || !cached.has(options.content())) {
+    /** The range that contains {@code key}, with its key-values at the revision of {@code options}. */
+    private @Nullable CachedRange use(Reads state, ByteString key, RangeOptions options) {
+        Hit hit = find(key, options);
+        if (hit == null) {
             return null;
         }
-        byUse.put(cached.from(), cached); // Moves it to the end.
+        if (hit.changed.isEmpty()) {
+            return hit.slot.range;
+        }
+        CachedRange updated = hit.slot.range.at(options.revision(), hit.changed, state)
+                .orElse(null);
+        replace(hit.slot, updated);
+        return updated;
+    }
 
-        return cached;
+    private synchronized @Nullable Hit find(ByteString key, RangeOptions options) {
+        Slot slot = containing(key);
+        if (slot == null || !slot.serves(options.revision())
+                || !slot.range.has(options.content())) {
+            return null;
+        }
+        byUse.put(slot.range.from(), slot); // Moves it to the end.
+        return new Hit(slot,
+                slot.changes.after(Math.min(options.revision(), slot.range.revision())));
+    }
+
+    /* Another thread may have replaced or removed the slot since it was found. */
+    private synchronized void replace(Slot found, @Nullable CachedRange updated) {
+        Slot present = byStart.get(found.range.from());
+        if (present == null || !present.changes.equals(found.changes)) {
+            return;
+        }
+        if (updated == null) {
+            remove(present);
+        } else if (updated.revision() > present.range.revision()) {
+            remove(present);
+            add(new Slot(updated, present.changes));
+            shrink();
+        }
     }
 
     private synchronized void countRead(long readBytes) {
@@ -130,17 +206,22 @@ final class RangeCache {
     }
 
     private synchronized void maybeAdd(CachedRange read) {
-        if (read.revision() != latestRevision || admissibleBytes <= 0 || !isWorthKeeping(read)) {
+        if (admissibleBytes <= 0 || !storeChanges.reachesBackTo(read.revision())
+                || !isWorthKeeping(read)) {
             return;
         }
-        List<CachedRange> replaced = overlapping(read);
-        if (!replaced.stream().allMatch(cached -> read.has(cached.content()))) {
+        List<Slot> replaced = overlapping(read);
+        if (!replaced.stream().allMatch(slot -> read.has(slot.range.content()))) {
             return; // Values are more expensive to read again than keys.
         }
         long bytesBefore = bytes;
-        replaced.forEach(cached -> trim(cached, read));
-        add(read);
+        replaced.forEach(slot -> trim(slot, read));
+        add(read, storeChanges);
         admissibleBytes -= Math.max(0, bytes - bytesBefore);
+        shrink();
+    }
+
+    private void shrink() {
         while (bytes > bytesMax) {
             remove(byUse.values().iterator().next());
         }
@@ -152,43 +233,50 @@ final class RangeCache {
                 && range.heapBytes() <= bytesMax;
     }
 
-    /** Keeps only the parts of {@code cached} that lie outside {@code read}. */
-    private void trim(CachedRange cached, CachedRange read) {
-        remove(cached);
+    /** Keeps only the parts of {@code slot} that lie outside {@code read}. */
+    private void trim(Slot slot, CachedRange read) {
+        remove(slot);
+        CachedRange cached = slot.range;
         if (ByteOrder.compare(cached.from(), read.from()) < 0) {
-            add(cached.part(cached.from(), read.from()));
+            add(cached.part(cached.from(), read.from()), slot.changes);
         }
         if (!read.reaches(cached.to())) {
-            add(cached.part(read.to(), cached.to()));
+            add(cached.part(read.to(), cached.to()), slot.changes);
         }
     }
 
-    private List<CachedRange> overlapping(CachedRange read) {
-        ByteString from = Objects.requireNonNullElse(containing(read.from()), read).from();
+    private List<Slot> overlapping(CachedRange read) {
+        Slot first = containing(read.from());
+        ByteString from = first == null ? read.from() : first.range.from();
         return List.copyOf(
                 (read.to().isEmpty() ? byStart.tailMap(from) : byStart.subMap(from, read.to()))
                         .values());
     }
 
-    private @Nullable CachedRange containing(ByteString key) {
-        Map.Entry<ByteString, CachedRange> floor = byStart.floorEntry(key);
-        return floor != null && ByteOrder.isWithin(key, floor.getKey(), floor.getValue().to())
+    private @Nullable Slot containing(ByteString key) {
+        Map.Entry<ByteString, Slot> floor = byStart.floorEntry(key);
+        return floor != null && ByteOrder.isWithin(key, floor.getKey(), floor.getValue().range.to())
                 ? floor.getValue()
                 : null;
     }
 
-    private void add(CachedRange range) {
-        if (!isWorthKeeping(range)) {
-            return;
-        }
-        byStart.put(range.from(), range);
-        byUse.put(range.from(), range);
-        bytes += range.heapBytes();
+    /* If more than about a quarter of a range's keys have changed, a scan is cheaper than their lookups. */
+    private void add(CachedRange range, ChangedKeys known) {
+        add(new Slot(range,
+                known.copyFor(range, Math.min(CHANGES_BYTES_MAX, range.heapBytes() / 4))));
     }
 
-    private void remove(CachedRange range) {
-        byStart.remove(range.from());
-        byUse.remove(range.from());
-        bytes -= range.heapBytes();
+    private void add(Slot slot) {
+        if (isWorthKeeping(slot.range) && slot.serves(slot.range.revision())) {
+            byStart.put(slot.range.from(), slot);
+            byUse.put(slot.range.from(), slot);
+            bytes += slot.heapBytes();
+        }
+    }
+
+    private void remove(Slot slot) {
+        byStart.remove(slot.range.from());
+        byUse.remove(slot.range.from());
+        bytes -= slot.heapBytes();
     }
 }

@@ -77,13 +77,15 @@ public final class ReadView implements AutoCloseable {
 
     /**
      * The size of the key-values that {@link #page} would return for the same arguments. It reads
-     * a long value only if its key has changed since the requested revision.
+     * a long value only if its key has changed since the requested revision, or since a recent list.
      *
      * @throws CompactedException if the requested revision is before the compact revision
      * @throws FutureRevisionException if the requested revision does not exist yet
      */
     public RangeSize measure(KeyRange range, RangeOptions options, long bytesMax) {
-        return reads.measure(range, options, bytesMax);
+        return isInMemory
+                ? reads.measure(range, options, bytesMax)
+                : published.ranges().measure(reads, range, options, bytesMax);
     }
 
     /** The latest key-value of {@code key}. This is the cheapest read, because it reads at most two rows. */

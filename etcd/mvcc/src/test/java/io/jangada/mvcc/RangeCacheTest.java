@@ -6,14 +6,20 @@ import static io.jangada.mvcc.StoreContract.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.jangada.mvcc.RangeOptions.Content;
 import io.jangada.mvcc.backend.MemoryBackend;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RangeCacheTest {
     private static final int CACHE_BYTES = 100_000;
@@ -62,7 +68,121 @@ final class RangeCacheTest {
     }
 
     @Test
-    void olderViewNeitherFillsTheCacheNorSeesLaterRanges() {
+    void listAfterAWriteReadsOnlyTheChangedKey() {
+        putMany("m", 100);
+        assertThat(rowsRead("m")).isGreaterThanOrEqualTo(100);
+
+        put(store, "m150", "new");
+
+        assertThat(rowsRead("m")).isOne();
+        assertThat(rowsRead("m")).isZero();
+        assertThat(values("m")).hasSize(100).containsOnlyOnce("new");
+    }
+
+    @Test
+    void olderViewReadsOnlyTheKeysThatALaterListHasUpdated() {
+        putMany("m", 100);
+        assertThat(values("m")).hasSize(100);
+        try (ReadView older = store.view()) {
+            put(store, "m150", "new");
+            assertThat(values("m")).contains("new");
+            long before = backend.rows;
+            long getsBefore = backend.gets;
+
+            assertThat(values(older, "m", RangeOptions.LATEST)).containsOnly("old");
+            assertThat(backend.rows).isEqualTo(before);
+            assertThat(backend.gets - getsBefore)
+                    .isOne();
+        }
+    }
+
+    @Test
+    void rangeEntersTheCacheAlthoughTheStoreHasChangedDuringItsRead() {
+        putMany("m", 100);
+        try (ReadView older = store.view()) {
+            put(store, "m150", "new");
+            assertThat(values(older, "m", RangeOptions.LATEST)).containsOnly("old");
+        }
+
+        assertThat(rowsRead("m")).isOne();
+        assertThat(values("m")).containsOnlyOnce("new");
+    }
+
+    @Test
+    void listOfOneKeyDoesNotReadAllNewLargeValuesOfItsCachedRange() {
+        putMany("m", 100);
+        assertThat(values("m")).hasSize(100);
+        for (int i = 0; i < 20; i++) {
+            put(store, "m2" + i, "v".repeat(CachedRange.UPDATE_BYTES_MAX));
+        }
+
+        assertThat(rowsRead("m100")).isLessThan(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void pagesAndSizesEqualThoseWithoutACache(long seed) {
+        Random random = new Random(seed);
+        try (MvccStore plain = MvccStore.open(new MemoryBackend(), 0)) {
+            put(plain, "a1", "one");
+            put(plain, "a3", "three");
+            Deque<List<ReadView>> views = new ArrayDeque<>();
+            for (int step = 0; step < 600; step++) {
+                long batchSeed = random.nextLong();
+                List.of(store, plain).forEach(one -> writeBatch(one, new Random(batchSeed)));
+                views.addFirst(List.of(store.view(), plain.view()));
+                if (views.size() > 5) {
+                    views.removeLast().forEach(ReadView::close);
+                }
+                views.stream().filter(pair -> random.nextBoolean())
+                        .forEach(pair -> compare(pair.get(0), pair.get(1), random));
+            }
+            views.forEach(pair -> pair.forEach(ReadView::close));
+        }
+    }
+
+    private static void writeBatch(MvccStore target, Random random) {
+        ApplyBatch batch = target.beginBatch();
+        for (int left = random.nextInt(50) == 0 ? 500 : 1 + random.nextInt(3); left > 0; left--) {
+            WriteTxn txn = batch.begin();
+            if (random.nextInt(5) == 0) {
+                txn.deleteRange(KeyRange.single(randomKey(random)));
+            } else {
+                txn.put(randomKey(random), bytes("v".repeat(random.nextInt(700))), 0);
+            }
+            txn.commit();
+        }
+        batch.commit();
+    }
+
+    private static void compare(ReadView cached, ReadView plain, Random random) {
+        KeyRange range = random.nextBoolean()
+                ? KeyRange.ALL
+                : new KeyRange(randomKey(random), randomKey(random));
+        RangeOptions options = new RangeOptions(
+                random.nextBoolean() ? 0 : Math.max(1, plain.revision() - random.nextInt(10)),
+                random.nextInt(3) * 20L,
+                random.nextBoolean() ? Content.KEYS : Content.KEYS_AND_VALUES);
+        long bytesMax = 1L + random.nextInt(50_000);
+
+        assertThat(cached.measure(range, options, bytesMax))
+                .isEqualTo(plain.measure(range, options, bytesMax));
+        assertThat(cached.page(range, options, bytesMax))
+                .isEqualTo(plain.page(range, options, bytesMax));
+    }
+
+    private static ByteString randomKey(Random random) {
+        return bytes("k" + (100 + random.nextInt(120)));
+    }
+
+    private void putMany(String prefix, int count) {
+        for (int i = 0; i < count; i++) {
+            put(store, prefix + (100 + i), "old");
+        }
+    }
+
+    @Test
+    void olderAndLaterViewsSeeTheirOwnRevisions() {
         try (ReadView older = store.view()) {
             put(store, "a1", "new");
 
@@ -183,9 +303,13 @@ final class RangeCacheTest {
     }
 
     private boolean readsRows(String prefix) {
-        long before = backend.rows;
+        return rowsRead(prefix) > 0;
+    }
+
+    private long rowsRead(String prefix) {
+        long before = backend.rows + backend.gets;
         assertThat(values(prefix)).isNotEmpty();
-        return backend.rows > before;
+        return backend.rows + backend.gets - before;
     }
 
     private List<String> values(String prefix) {
