@@ -33,7 +33,7 @@ read_budget() {
 
 # Adds the options for a program that runs for long. A member sizes its other parts by the properties, and logs them.
 size_for_server() {
-  local memory heap initial young direct collector huge_pages=/sys/kernel/mm/transparent_hugepage/enabled value
+  local memory is_own heap initial young direct collector huge_pages=/sys/kernel/mm/transparent_hugepage/enabled value
   size_heap
   choose_collector "$SERIAL_HEAP_MAX"
   size_initial_heap $((96 * MIB))
@@ -51,6 +51,7 @@ size_for_server() {
   esac
   size_direct_memory
   options+=("-Djangada.memory=$((memory * 1024))" "-Djangada.memory.direct=$((direct * 1024))" "-Djangada.collector=${collector#Use}")
+  if ! $is_own && [ "$memory" -le "$SHARE_MAX" ]; then options+=(-Djangada.memory.shared=true); fi
   if [ "$memory" -lt $((512 * MIB)) ]; then
     # Each compiler and each arena of glibc holds memory. Their numbers would follow the processors, of which the node may have many.
     options+=(-XX:CICompilerCount=2)
@@ -64,7 +65,7 @@ size_for_server() {
 
 # Adds the options for a program that ends soon, and for which pauses do not matter.
 size_for_command() {
-  local memory heap initial collector
+  local memory is_own heap initial collector
   size_heap
   choose_collector "$heap"
   size_initial_heap $((32 * MIB))
@@ -73,16 +74,16 @@ size_for_command() {
 
 # Adds the options for a program at full load, whose young generation should outlast most of its objects.
 size_for_batch() {
-  local memory heap initial collector
+  local memory is_own heap initial collector
   size_heap
   choose_collector "$heap"
   size_initial_heap "$GIB"
   options+=(-XX:NewRatio=1)
 }
 
-# Sets memory, which the program plans with, and heap.
+# Sets memory, which the program plans with, is_own as find_memory does, and heap.
 size_heap() {
-  local available is_own value kib
+  local available value kib
   find_memory
   memory=$available
   $is_own || memory=$((available < SHARE_MAX ? available : SHARE_MAX))

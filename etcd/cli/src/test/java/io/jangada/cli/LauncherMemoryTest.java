@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
 class LauncherMemoryTest {
     private static final String NO_LIMIT_OF_VERSION_1 = "9223372036854771712\n";
+    private static final String SHARED = "-Djangada.memory.shared=true";
 
     private final Launcher launcher;
 
@@ -46,7 +47,15 @@ class LauncherMemoryTest {
         launcher.write("sys/fs/cgroup/memory.max", "max\n");
 
         assertThat(launcher.options("etcd")).contains(heap(1024), memory(2048),
-                "-XX:+UseSerialGC");
+                "-XX:+UseSerialGC", SHARED);
+    }
+
+    @Test
+    void memberWithALimitOrALargeHeapKeepsItsCaches() {
+        assertThat(launcher.with("JANGADA_JAVA_OPTS", "-Xmx4g").options("etcd"))
+                .doesNotContain(SHARED);
+        launcher.containerMib(2048);
+        assertThat(launcher.with("JANGADA_JAVA_OPTS", "").options("etcd")).doesNotContain(SHARED);
     }
 
     @Test

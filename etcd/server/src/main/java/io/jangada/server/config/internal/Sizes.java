@@ -12,8 +12,9 @@ import io.jangada.mvcc.rocksdb.RocksLimits;
  * @param memoryBytes the memory that the process plans with, the heap included
  * @param heapBytes the largest heap
  * @param processors the processors that the process may use
+ * @param isMemoryShared whether other programs may need that memory, because the user has not set it aside for this one
  */
-public record Sizes(long memoryBytes, long heapBytes, int processors) {
+public record Sizes(long memoryBytes, long heapBytes, int processors, boolean isMemoryShared) {
 
     private static final long MIB = 1 << 20;
     /** For a member in another program, whose memory the scripts in bin have not measured. It leaves none to spare. */
@@ -24,6 +25,8 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
     private static final long NATIVE_BYTES = 256 * MIB;
     /** One half holds the 10,000 puts between two flushes, with values of 3 KiB. More would seldom fill. */
     private static final long WRITE_BUFFERS_BYTES_MAX = 64 * MIB;
+    /** The limit of a cache that the user has not asked for. With half of it, random reads from 100 MB of data cost clearly more. */
+    private static final long SHARED_CACHE_BYTES_MAX = 128 * MIB;
     /** Each thread that serves clients holds buffers and pages of answers. A small container may see all processors of a large node. */
     private static final long HEAP_BYTES_PER_THREAD = 64 * MIB;
     /** The part of the heap that the caches, the log and the program itself take. */
@@ -32,11 +35,16 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
     /** More would compete with the log for the disk. */
     private static final int DATABASE_THREADS_MAX = 8;
 
+    /** The sizes for a process that has {@code memoryBytes} to itself. */
+    public Sizes(long memoryBytes, long heapBytes, int processors) {
+        this(memoryBytes, heapBytes, processors, /* isMemoryShared= */ false);
+    }
+
     /** The sizes for this process. */
     public static Sizes ofProcess() {
         Runtime java = Runtime.getRuntime();
         return new Sizes(Long.getLong("jangada.memory", MEMORY_BYTES_DEFAULT), java.maxMemory(),
-                java.availableProcessors());
+                java.availableProcessors(), Boolean.getBoolean("jangada.memory.shared"));
     }
 
     /** Whether the heap leaves too little of the memory for the rest of the process. Only a heap that the user has sized does. */
@@ -71,7 +79,8 @@ public record Sizes(long memoryBytes, long heapBytes, int processors) {
 
     /** The memory for blocks that RocksDB has read. The other spare memory is for direct buffers and the kernel's page cache. */
     public long blockCacheBytes() {
-        return Math.max(memoryBytes < NATIVE_BYTES ? 3 * MIB : baseBytes(), spareBytes() / 3);
+        long bytes = Math.max(memoryBytes < NATIVE_BYTES ? 3 * MIB : baseBytes(), spareBytes() / 3);
+        return isMemoryShared ? Math.min(bytes, SHARED_CACHE_BYTES_MAX) : bytes;
     }
 
     /* The size of RocksDB's cache, and of its buffers, without spare memory. */

@@ -42,6 +42,13 @@ class SizesTest {
     }
 
     @Test
+    void memberWithoutALimitHasASmallerCache() {
+        assertThat(new Sizes(2048L << 20, 1024 << 20, 2, true).blockCacheBytes())
+                .isEqualTo(128 << 20);
+        assertThat(new Sizes(768 << 20, 512 << 20, 2, true).blockCacheBytes()).isEqualTo(24 << 20);
+    }
+
+    @Test
     void heapThatFillsTheMemoryIsTooLarge() {
         assertThat(new Sizes(1024 << 20, 1000 << 20, 2).isHeapTooLarge()).isTrue();
         assertThat(new Sizes(1280 << 20, 1024 << 20, 2).isHeapTooLarge()).isFalse();
