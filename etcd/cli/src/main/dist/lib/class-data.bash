@@ -19,6 +19,26 @@ use_class_data() {
   fi
 }
 
+# Creates all class data. It shows only the steps, unless it fails: the JVMs warn about hundreds of classes that they leave out.
+train() {
+  local line log="" done="train: done" is_done=false
+  exec 3< <(record_class_data server io.jangada.cli.Main "$@" 2>&1 && echo "$done")
+  trap 'kill $! 2>/dev/null' EXIT # A signal for this shell ends the training, too.
+  while IFS= read -r line <&3; do
+    log+=$line$'\n'
+    case "$line" in
+      "$done") is_done=true ;;
+      "train: "*) echo "$line" >&2 ;;
+    esac
+  done
+  trap - EXIT
+  if ! $is_done; then
+    printf 'train: failed. Its whole log follows.\n%s' "$log" >&2
+    exit 1
+  fi
+  echo "train: created the AOT caches in $home/lib"
+}
+
 # Runs the class $2 with the other arguments. If it succeeds, its classes replace the class data of $1.
 record_class_data() {
   local archive part sum status=0

@@ -62,7 +62,10 @@ case "$command" in
     ;;
 esac
 
-if [ "$command" = train-probe ]; then
+if [ "$command" = train ]; then
+  train "$@"
+  exit
+elif [ "$command" = train-probe ]; then
   record_class_data "$recorded" io.jangada.cli.TrainProbe
   exit
 elif [ "$command" = train-health ]; then

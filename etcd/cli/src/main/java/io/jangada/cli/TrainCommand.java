@@ -42,15 +42,25 @@ final class TrainCommand implements Callable<Integer> {
     }
 
     private void train(Path folder) throws Exception {
+        announce("1/5 starting two clusters, one of them with mTLS");
         List<DemoMember.Address> trio = DemoPorts.any();
         List<String> plain = cluster(folder, trio, UnaryOperator.identity());
         List<DemoMember.Address> pair = DemoPorts.any().subList(0, 2);
         Path keyFolder = folder.resolve("keys");
         List<String> keys = LoopbackKeys.create(keyFolder);
         List<String> tls = cluster(folder.resolve("tls"), pair, flags -> withTls(flags, keys));
+        announce("2/5 sending requests");
         load(plain, tls, keyFolder);
+        announce("3/5 restarting a member");
         restartFirst(DemoMember.flags(folder, trio.getFirst(), trio));
+        announce("4/5 creating the caches of the client commands");
         clientCommands(plain, "https://" + tls.getFirst(), keyFolder);
+        announce("5/5 creating the server's cache");
+    }
+
+    /* The launcher shows only the lines with this prefix. */
+    private static void announce(String step) {
+        System.out.println("train: " + step);
     }
 
     /** Starts a cluster, and returns its endpoints once it is ready. */

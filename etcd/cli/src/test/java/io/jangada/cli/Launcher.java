@@ -19,6 +19,7 @@ final class Launcher {
     private static final String JAVA = """
             #!/bin/sh
             printf '%s\\n' "$@"
+            case "$*" in *" train") printf '%s\\n' "$@" >"$0.training" ;; esac
             for option; do
               case $option in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo "classes $$" >"${option#*=}" ;; esac
             done
@@ -106,6 +107,13 @@ final class Launcher {
         assertThat(words.getFirst()).startsWith("-");
         return words.stream()
                 .takeWhile(word -> !word.equals("-cp") && !word.startsWith("io.jangada.")).toList();
+    }
+
+    /** Runs {@code jangada train}, which must succeed, and returns the arguments of its JVM. */
+    List<String> train() throws IOException {
+        Program.Result result = run("jangada", "train");
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return Files.readAllLines(file("runtime/bin/java.training"));
     }
 
     /** The flags that this test's JVM ends up with, if it gets those options. It must start without a warning. */

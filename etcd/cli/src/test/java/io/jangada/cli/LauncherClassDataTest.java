@@ -33,7 +33,7 @@ class LauncherClassDataTest {
     void changedOrShortFileIsNotUsed(String jdk, String training, String program, String name)
             throws IOException {
         launcher.jdk(jdk);
-        launcher.options("jangada", training);
+        assertThat(launcher.run("jangada", training).exitCode()).isZero();
         Path file = launcher.file("lib/" + name);
         String whole = Files.readString(file);
         assertThat(usesClassData(program)).isTrue();
@@ -50,7 +50,7 @@ class LauncherClassDataTest {
     @CsvSource({"train, etcd, lib/server-25.aot", "train-client, etcdctl, lib/client-25.aot"})
     void damageThatLeftTheFilesTimeIsFound(String training, String program, String name)
             throws IOException {
-        launcher.options("jangada", training);
+        assertThat(launcher.run("jangada", training).exitCode()).isZero();
         Path file = launcher.file(name);
         FileTime time = Files.getLastModifiedTime(file);
 
@@ -61,8 +61,8 @@ class LauncherClassDataTest {
     }
 
     @Test
-    void anotherBuildOfTheJdkGetsNoFile() {
-        launcher.options("jangada", "train");
+    void anotherBuildOfTheJdkGetsNoFile() throws IOException {
+        launcher.train();
         launcher.options("jangada", "train-client");
 
         launcher.jdk("25.0.4");
@@ -81,7 +81,7 @@ class LauncherClassDataTest {
     @ParameterizedTest
     @ValueSource(strings = {"exit 1", "kill -9 $$", "kill -9 $PPID"})
     void trainingThatFailsLeavesTheEarlierFile(String end) throws IOException {
-        launcher.options("jangada", "train");
+        launcher.train();
         String earlier = Files.readString(launcher.file("lib/server-25.aot"));
 
         assertThat(launcher.with("THEN", end).run("jangada", "train").exitCode()).isNotZero();
@@ -92,23 +92,34 @@ class LauncherClassDataTest {
     }
 
     @Test
-    void machineCodeIsNeitherRecordedNorUsed() {
+    void trainingShowsItsStepsAndItsLogOnlyIfItFails() {
+        String output = "echo 'train: 1/1 a step'; echo 'a warning' >&2";
+
+        assertThat(launcher.with("THEN", output).run("jangada", "train").output().lines())
+                .containsExactly("train: 1/1 a step",
+                        "train: created the AOT caches in " + launcher.file("lib"));
+        assertThat(launcher.with("THEN", output + "; exit 1").run("jangada", "train").output())
+                .contains("train: failed", "a warning", "could not create the AOT cache");
+    }
+
+    @Test
+    void machineCodeIsNeitherRecordedNorUsed() throws IOException {
         List<String> none = List.of("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
 
-        assertThat(launcher.options("jangada", "train")).containsAll(none);
+        assertThat(launcher.train()).containsAll(none);
         assertThat(launcher.options("etcd")).containsAll(none);
     }
 
     /* A training that compiled later would record fewer optimized methods. */
     @Test
-    void onlyAMemberWithAnAotCacheCompilesLoopsLater() {
+    void onlyAMemberWithAnAotCacheCompilesLoopsLater() throws IOException {
         String later = "-XX:Tier2BackedgeNotifyFreqLog=18";
         assertThat(launcher.options("etcd")).doesNotContain(later);
 
-        launcher.options("jangada", "train");
+        launcher.train();
 
         assertThat(launcher.options("etcd")).contains(later);
-        assertThat(launcher.options("jangada", "train")).doesNotContain(later);
+        assertThat(launcher.train()).doesNotContain(later);
     }
 
     private boolean usesClassData(String program) {

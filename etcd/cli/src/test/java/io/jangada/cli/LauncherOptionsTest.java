@@ -119,8 +119,8 @@ class LauncherOptionsTest {
     }
 
     @Test
-    void recordedClassesYieldToTheUsersSharingAndLog() {
-        launcher.options("jangada", "train");
+    void recordedClassesYieldToTheUsersSharingAndLog() throws IOException {
+        launcher.train();
         assertThat(launcher.options("etcd")).contains("-Xlog:all=off:stdout");
 
         assertThat(launcher.with("JAVA_TOOL_OPTIONS", "-Xlog:gc").options("etcd"))

@@ -24,7 +24,8 @@ class LauncherS3Test {
             throws IOException {
         String[] words = call.split(" ", 2);
 
-        String command = new Launcher(folder).with("THEN", "echo \"$CLASSPATH\"")
+        // The training shows the JVM's output only after a failure.
+        String command = new Launcher(folder).with("THEN", "echo \"$CLASSPATH\"; exit 1")
                 .run(words[0], words[1].split(" ", 0)).output();
 
         assertThat(command).contains("/lib/*.jar");
