@@ -29,7 +29,7 @@ public final class Compare implements Callable<Integer> {
     /** The name of etcd with a separate port for HTTP. */
     static final String ETCD_TWO_PORTS = "etcd-two-ports";
     private static final String PLAIN_WORKLOADS = "first:1,put:256,put:1,put:500/s,range:256,serializable:256,txn:64,watch:16,kubernetes:64,new:256";
-    private static final String DEPLOYED_WORKLOADS = "page:9,pagekeys:9,put:256,put:500/s,list:9,keys:9,range:256,update:64,watch:16,put:20/s,idle";
+    private static final String DEPLOYED_WORKLOADS = "page:9,pagekeys:9,putpage:9,putpagekeys:9,put:256,put:500/s,list:9,keys:9,range:256,update:64,watch:16,put:20/s,idle";
 
     @Option(names = "--deployed", description = "Measures the main table: mutual TLS, deadlines, and keys and values like those of Kubernetes.")
     boolean isDeployed;
@@ -51,9 +51,11 @@ public final class Compare implements Callable<Integer> {
     private @Nullable Integer seconds;
     @Option(names = "--light-seconds", description = "With --deployed: the length of a run with a control plane, or with at most 20 requests per second.")
     int lightSeconds = 15;
+    @Option(names = "--rest", paramLabel = "SECONDS", description = "With --deployed: lets all clusters rest for this time after each run of the workloads, and then measures their memory.")
+    int restSeconds;
     @Option(names = "--warm-up", description = "The least seconds of load before the runs of a workload. Default: 3, or 2 with --deployed.")
     private @Nullable Integer warmUpSeconds;
-    @Option(names = "--settle", description = "The warm-up goes on until the compilers are nearly idle, but not beyond these seconds. With --deployed, all workloads share them, and page and pagekeys get 0.6 as many before.")
+    @Option(names = "--settle", description = "The warm-up goes on until the compilers are nearly idle, but not beyond these seconds. With --deployed, all workloads share them, and each stage of the small store gets 0.6 as many before.")
     int settleSeconds = 90;
     @Option(names = "--members", split = ",", defaultValue = "3", description = "The sizes of the clusters.")
     List<Integer> sizes = List.of();
@@ -102,6 +104,7 @@ public final class Compare implements Callable<Integer> {
         checkAtLeast("--value-bytes", valueBytes(), 0);
         checkAtLeast("--keys", keys, PodRequests.RANGE_KEYS);
         checkAtLeast("--light-seconds", lightSeconds, 1);
+        checkAtLeast("--rest", restSeconds, 0);
         checkAtLeast("--control-plane", controlPlaneSeconds, 0);
         roundTripsMillis.forEach(millis -> checkAtLeast("--round-trips", millis, 0));
         checkTable();
@@ -164,7 +167,7 @@ public final class Compare implements Callable<Integer> {
             }
         }
         for (String option : List.of("--keys", "--values", "--round-trips", "--control-plane",
-                "--light-seconds")) {
+                "--light-seconds", "--rest")) {
             if (!isDeployed && spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new CommandLine.ParameterException(spec.commandLine(),
                         option + " needs --deployed");

@@ -18,6 +18,8 @@ import java.util.function.Predicate;
 final class DeployedComparison {
     private static final int WARM_UP_STEP_SECONDS = 2;
     private static final int SMALL_STORE_KEYS = 2_500;
+    /** How often each key is overwritten before the lists under writes. */
+    private static final int SMALL_STORE_OVERWRITES = 10;
     /** The small store's warm-up may take this share of {@code --settle}. */
     private static final double SMALL_STORE_SETTLE_SHARE = 0.6;
     private static final Duration LIGHT_GAP = Duration.ofSeconds(1)
@@ -57,17 +59,31 @@ final class DeployedComparison {
         }
     }
 
-    /* Writes would give a faster server a longer history, so only reads warm the members up. */
+    /* Writes would give a faster server a longer history, so the lists without writes come first. */
     private void compareSmallStores(List<Workload> workloads)
             throws IOException, InterruptedException {
         Values values = options.values.getFirst();
-        List<Workload> reads = only(options.workloads(),
-                one -> workloads.contains(one) || one.operation() == Workload.Operation.RANGE);
         for (Deployment deployment : deployments) {
             deployment.create(Math.min(SMALL_STORE_KEYS, options.keys), values);
+        }
+        compareLists(only(workloads, one -> !one.operation().listsUnderWrites()), 0);
+        compareLists(only(workloads, one -> one.operation().listsUnderWrites()),
+                SMALL_STORE_OVERWRITES);
+    }
+
+    private void compareLists(List<Workload> lists, int overwrites)
+            throws IOException, InterruptedException {
+        if (lists.isEmpty()) {
+            return;
+        }
+        Values values = options.values.getFirst();
+        List<Workload> reads = only(options.workloads(),
+                one -> lists.contains(one) || one.operation() == Workload.Operation.RANGE);
+        for (Deployment deployment : deployments) {
+            deployment.age(values, overwrites);
             warmUp(deployment, reads, Math.round(SMALL_STORE_SETTLE_SHARE * options.settleSeconds));
         }
-        compareAtEachDistance(workloads, values);
+        compareAtEachDistance(lists, values);
     }
 
     private void compareFullStores(List<Workload> workloads)
@@ -133,11 +149,14 @@ final class DeployedComparison {
                             deployment.run(workload, values, options.seconds())));
                 }
             }
+            if (options.restSeconds > 0 && !workloads.getFirst().operation().needsSmallStore()) {
+                rest(number, values);
+            }
         }
         for (Workload workload : only(workloads, Workload::isLight)) {
             results.announce(workload.text() + " on all clusters");
             for (int number = 1; number <= options.runs; number++) {
-                runs.addAll(runTogether(workload, values, number));
+                runs.addAll(runTogether(workload, values, number, options.lightSeconds));
             }
         }
         for (Run run : runs) {
@@ -150,14 +169,21 @@ final class DeployedComparison {
         }
     }
 
+    private void rest(int number, Values values) throws IOException, InterruptedException {
+        for (Run run : runTogether(Workload.IDLE, values, number, options.restSeconds)) {
+            results.addRun(new Results.Row(members, "rest of " + options.restSeconds + " s",
+                    run.deployment.server()), number, run.sample);
+        }
+    }
+
     /* Periodic work needs long runs, and light loads leave room for each other. The clusters start apart, so their requests interleave. */
-    private List<Run> runTogether(Workload workload, Values values, int number)
+    private List<Run> runTogether(Workload workload, Values values, int number, int seconds)
             throws IOException, InterruptedException {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             List<Future<Run>> started = new ArrayList<>();
             for (Deployment deployment : deployments) {
                 started.add(threads.submit(() -> new Run(deployment, workload, number,
-                        deployment.run(workload, values, options.lightSeconds))));
+                        deployment.run(workload, values, seconds))));
                 Thread.sleep(LIGHT_GAP.plus(LIGHT_GAP.dividedBy(deployments.size())));
             }
             List<Run> runs = new ArrayList<>();

@@ -53,6 +53,13 @@ final class Deployment implements AutoCloseable {
         repeat("the compaction", requests(values).compaction(), 1);
     }
 
+    /** Overwrites all pods {@code times} times, and keeps their history. */
+    void age(Values values, int times) throws IOException, InterruptedException {
+        for (int i = 0; i < times; i++) {
+            fill(values);
+        }
+    }
+
     private Sample fill(Values values) throws IOException, InterruptedException {
         PodRequests requests = requests(values);
         return repeat("the fill", requests.fill(), requests.fillRequests());
@@ -73,7 +80,9 @@ final class Deployment implements AutoCloseable {
             Meter meter = new Meter(cluster.processes());
             Tally tally = checked(workload.text(), load.run(workload, seconds));
             Sample sample = workload.isLight() ? meter.sample(tally) : meter.sampleAtRest(tally);
-            addStorageCost(values, sample, writes(workload) ? sample.tally().answers() : 0);
+            if (!workload.operation().needsSmallStore()) {
+                addStorageCost(values, sample, writes(workload) ? sample.tally().answers() : 0);
+            }
             return sample;
         }
     }
@@ -102,7 +111,7 @@ final class Deployment implements AutoCloseable {
         return new Sample(sample.tally(),
                 sample.members()
                         .withStorageMicros(cost.micros * sample.tally().answers() / cost.writes),
-                sample.generator(), sample.residentBytes());
+                sample.generator(), sample.memory());
     }
 
     private static boolean writes(Workload workload) {

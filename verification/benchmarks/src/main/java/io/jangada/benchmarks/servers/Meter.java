@@ -2,8 +2,6 @@
 package io.jangada.benchmarks.servers;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -45,14 +43,8 @@ final class Meter {
     }
 
     private Sample sample(Tally tally, ProcessorTime end) throws IOException {
-        long residentKib = 0;
-        for (ProcessHandle member : members) {
-            residentKib += Files.readAllLines(Path.of("/proc/" + member.pid() + "/status")).stream()
-                    .filter(line -> line.startsWith("VmRSS:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
-        }
         return new Sample(tally, end.since(before),
-                generator().since(generatorBefore), residentKib << 10);
+                generator().since(generatorBefore), Memory.of(members));
     }
 
     private static ProcessorTime generator() throws IOException {

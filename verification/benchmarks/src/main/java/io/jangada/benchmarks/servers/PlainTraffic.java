@@ -36,7 +36,8 @@ final class PlainTraffic implements Traffic {
         return switch (operation) {
             case RANGE, SERIALIZABLE, TXN, MIXED ->
                 IntStream.range(0, KEYS).mapToObj(number -> put(key(number))).toList();
-            case FIRST, PUT, NEW, WATCH, KUBERNETES, LIST, KEYS, UPDATE, PAGE, PAGEKEYS ->
+            case FIRST, PUT, NEW, WATCH, KUBERNETES, LIST, KEYS, UPDATE, PAGE, PAGEKEYS, PUTPAGE,
+                    PUTPAGEKEYS ->
                 List.of();
         };
     }
@@ -70,7 +71,7 @@ final class PlainTraffic implements Traffic {
 
     private boolean reads() {
         return switch (operation) {
-            case RANGE, SERIALIZABLE, LIST, KEYS, PAGE, PAGEKEYS -> true;
+            case RANGE, SERIALIZABLE, LIST, KEYS, PAGE, PAGEKEYS, PUTPAGE, PUTPAGEKEYS -> true;
             case MIXED -> random.nextInt(100) < READ_PERCENT;
             case FIRST, PUT, NEW, TXN, WATCH, KUBERNETES, UPDATE -> false;
         };

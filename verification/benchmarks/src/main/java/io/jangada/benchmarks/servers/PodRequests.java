@@ -57,7 +57,7 @@ final class PodRequests {
 
     Traffic traffic(Workload.Operation operation) {
         return switch (operation) {
-            case PUT -> this::put;
+            case PUT -> this::putAny;
             case UPDATE -> new Updates();
             case RANGE ->
                 (connection, done) -> read(RangeRequest.newBuilder(), 1, connection, done);
@@ -67,6 +67,7 @@ final class PodRequests {
                         .setKeysOnly(operation == Workload.Operation.KEYS), RANGE_KEYS, connection,
                         done);
             case PAGE, PAGEKEYS -> firstPages(operation);
+            case PUTPAGE, PUTPAGEKEYS -> firstPagesUnderWrites(operation);
             case WATCH -> new WatchedPuts();
             case FIRST, NEW, SERIALIZABLE, TXN, MIXED, KUBERNETES ->
                 throw new IllegalArgumentException(operation.text() + " has no requests for pods");
@@ -74,12 +75,29 @@ final class PodRequests {
     }
 
     private Traffic firstPages(Workload.Operation operation) {
-        RangeRequest request = RangeRequest.newBuilder().setKey(PodKeys.PREFIX)
-                .setRangeEnd(PodKeys.END).setLimit(PAGE_KEYS)
-                .setKeysOnly(operation == Workload.Operation.PAGEKEYS).build();
+        RangeRequest request = firstPage(operation == Workload.Operation.PAGEKEYS);
         return (connection, done) -> connection.call(KVGrpc.getRangeMethod(), request,
                 checked(RangeResponse.parser(), done,
                         response -> pods.check(request, 0, pods.count(), response)));
+    }
+
+    /* Each client overwrites a pod of the page, and then lists it. So no two lists are equal. */
+    private Traffic firstPagesUnderWrites(Workload.Operation operation) {
+        RangeRequest request = firstPage(operation == Workload.Operation.PUTPAGEKEYS);
+        return (connection, done) -> put(random.nextInt(PAGE_KEYS), connection, isOk -> {
+            if (!isOk) {
+                done.ended(false);
+                return;
+            }
+            long acknowledged = pods.lastRevision();
+            connection.call(KVGrpc.getRangeMethod(), request, checked(RangeResponse.parser(), done,
+                    response -> pods.checkUnderWrites(request, acknowledged, response)));
+        });
+    }
+
+    private static RangeRequest firstPage(boolean isKeysOnly) {
+        return RangeRequest.newBuilder().setKey(PodKeys.PREFIX).setRangeEnd(PodKeys.END)
+                .setLimit(PAGE_KEYS).setKeysOnly(isKeysOnly).build();
     }
 
     /** The number of requests in which {@link #fill} writes all pods. */
@@ -113,8 +131,11 @@ final class PodRequests {
                 done);
     }
 
-    private void put(Connection connection, Connection.Listener done) {
-        int pod = random.nextInt(pods.count());
+    private void putAny(Connection connection, Connection.Listener done) {
+        put(random.nextInt(pods.count()), connection, done);
+    }
+
+    private void put(int pod, Connection connection, Connection.Listener done) {
         PutRequest put = newPut(pod);
         connection.call(KVGrpc.getPutMethod(), put, checked(PutResponse.parser(), done,
                 response -> pods.written(pod, put.getValue(), response.getHeader().getRevision())));
@@ -178,7 +199,7 @@ final class PodRequests {
 
         @Override
         public void send(Connection connection, Connection.Listener done) {
-            put(connection, done);
+            putAny(connection, done);
         }
     }
 

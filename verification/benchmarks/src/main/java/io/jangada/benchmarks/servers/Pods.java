@@ -50,6 +50,38 @@ final class Pods {
     /** Throws unless {@code response} is right for a request whose range has {@code count} pods, from {@code first} on. No write may be open. */
     void check(RangeRequest request, int first, int count, RangeResponse response)
             throws IOException {
+        checkCounts(request, count, response);
+        int pod = first;
+        for (KeyValue found : response.getKvsList()) {
+            checkLatest(request, pod++, found);
+        }
+    }
+
+    /**
+     * Throws if {@code response} is wrong for a list of all pods, which was sent once {@code acknowledged} was the last revision. A pod may
+     * differ from its last acknowledged write only if that write is newer than the response, or if the response shows a newer one.
+     */
+    void checkUnderWrites(RangeRequest request, long acknowledged, RangeResponse response)
+            throws IOException {
+        checkCounts(request, count(), response);
+        long revision = response.getHeader().getRevision();
+        if (revision < acknowledged) {
+            throw new IOException("a range returned revision " + revision + " after revision "
+                    + acknowledged + " was acknowledged");
+        }
+        int pod = 0;
+        for (KeyValue found : response.getKvsList()) {
+            boolean isOpenWrite = found.getModRevision() > revisions[pod]
+                    && found.getModRevision() <= revision;
+            if (revisions[pod] <= revision && !isOpenWrite) {
+                checkLatest(request, pod, found);
+            }
+            pod++;
+        }
+    }
+
+    private static void checkCounts(RangeRequest request, int count, RangeResponse response)
+            throws IOException {
         long returned = request.getLimit() == 0 ? count : Math.min(count, request.getLimit());
         if (response.getKvsCount() != returned || response.getCount() != count
                 || response.getMore() != (returned < count)) {
@@ -57,17 +89,16 @@ final class Pods {
                     + response.getCount() + " keys with more=" + response.getMore() + ", and not "
                     + returned + " of " + count);
         }
-        int pod = first;
-        for (KeyValue found : response.getKvsList()) {
-            boolean isValueRight = request.getKeysOnly()
-                    ? found.getValue().isEmpty()
-                    : checksum(found.getValue()) == checksums[pod];
-            if (!isValueRight || found.getModRevision() != revisions[pod]
-                    || !found.getKey().equals(key(pod))) {
-                throw new IOException("a range did not return " + key(pod).toStringUtf8()
-                        + " as written at revision " + revisions[pod]);
-            }
-            pod++;
+    }
+
+    private void checkLatest(RangeRequest request, int pod, KeyValue found) throws IOException {
+        boolean isValueRight = request.getKeysOnly()
+                ? found.getValue().isEmpty()
+                : checksum(found.getValue()) == checksums[pod];
+        if (!isValueRight || found.getModRevision() != revisions[pod]
+                || !found.getKey().equals(key(pod))) {
+            throw new IOException("a range did not return " + key(pod).toStringUtf8()
+                    + " as written at revision " + revisions[pod]);
         }
     }
 

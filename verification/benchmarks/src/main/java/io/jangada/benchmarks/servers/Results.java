@@ -142,14 +142,16 @@ final class Results {
     private void printSideBySide(PrintWriter out, List<String> servers) {
         out.println("\nEach cell has " + String.join("/", servers) + ".");
         out.println(
-                "\n| members | workload | requests/s | p50, ms | p99, ms | RAM per member, MiB | JIT share, percent |");
-        out.println("|--:|---|--:|--:|--:|--:|--:|");
+                "\n| members | workload | requests/s | p50, ms | p99, ms | anonymous memory per member, MiB |"
+                        + " file pages per member, MiB | JIT share, percent |");
+        out.println("|--:|---|--:|--:|--:|--:|--:|--:|");
         for (Row first : rowsOf(servers.getFirst())) {
             out.println("| " + first.members + " | " + first.workload + " |"
                     + cell(first, "%,.0f", Sample::perSecond)
                     + cell(first, "%.1f", sample -> sample.millis(50))
                     + cell(first, "%.1f", sample -> sample.millis(99))
-                    + cell(first, "%.0f", sample -> sample.residentMib() / first.members)
+                    + cell(first, "%.0f", sample -> sample.memory().anonymousMib() / first.members)
+                    + cell(first, "%.0f", sample -> sample.memory().fileMib() / first.members)
                     + cell(first, "%.0f", sample -> 100 * sample.members().compilerShare()));
         }
     }
@@ -197,7 +199,7 @@ final class Results {
                 micros,
                 micros / median(first, Sample::microsPerAnswer),
                 median(row, sample -> sample.perAnswer(sample.generator().micros())),
-                median(row, Sample::residentMib),
+                median(row, sample -> sample.memory().residentMib()),
                 samples(row).mapToLong(sample -> sample.tally().errors()).sum());
     }
 

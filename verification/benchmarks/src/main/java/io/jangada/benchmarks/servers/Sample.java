@@ -8,9 +8,9 @@ import java.util.Locale;
  *
  * @param members the processor time of all members
  * @param generator the processor time of this process
- * @param residentBytes the memory of all members at the end
+ * @param memory the memory of all members at the end
  */
-record Sample(Tally tally, ProcessorTime members, ProcessorTime generator, long residentBytes) {
+record Sample(Tally tally, ProcessorTime members, ProcessorTime generator, Memory memory) {
 
     /** Whether the compilers of the members and of the generator were nearly idle. */
     boolean isWarm() {
@@ -36,10 +36,6 @@ record Sample(Tally tally, ProcessorTime members, ProcessorTime generator, long 
         return perAnswer(members.micros());
     }
 
-    double residentMib() {
-        return residentBytes / (double) (1 << 20);
-    }
-
     /** One line, with the names that {@code jangada bench --json} uses. */
     String json(String workload) {
         return String.format(Locale.ROOT,
@@ -47,6 +43,7 @@ record Sample(Tally tally, ProcessorTime members, ProcessorTime generator, long 
                         + "\"p99_ms\":%.3f,\"errors\":{\"all\":%d},\"server_cpu_us_per_op\":%.2f,\"server_rss_mib\":%.1f,"
                         + "\"generator_cpu_us_per_op\":%.2f}",
                 workload, tally.seconds(), tally.answers(), perSecond(), millis(50), millis(99),
-                tally.errors(), microsPerAnswer(), residentMib(), perAnswer(generator.micros()));
+                tally.errors(), microsPerAnswer(), memory.residentMib(),
+                perAnswer(generator.micros()));
     }
 }

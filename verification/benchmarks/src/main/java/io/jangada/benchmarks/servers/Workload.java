@@ -22,7 +22,7 @@ record Workload(Operation operation, int count, boolean isRate) {
 
     /** The kinds of requests; the README of the benchmarks describes them. */
     enum Operation {
-        FIRST, PUT, NEW, RANGE, SERIALIZABLE, TXN, WATCH, MIXED, KUBERNETES, LIST, KEYS, UPDATE, PAGE, PAGEKEYS;
+        FIRST, PUT, NEW, RANGE, SERIALIZABLE, TXN, WATCH, MIXED, KUBERNETES, LIST, KEYS, UPDATE, PAGE, PAGEKEYS, PUTPAGE, PUTPAGEKEYS;
 
         boolean isDeployed() {
             return this == PUT || this == RANGE || this == WATCH || !isPlain();
@@ -33,7 +33,11 @@ record Workload(Operation operation, int count, boolean isRate) {
         }
 
         boolean needsSmallStore() {
-            return this == PAGE || this == PAGEKEYS;
+            return this == PAGE || this == PAGEKEYS || listsUnderWrites();
+        }
+
+        boolean listsUnderWrites() {
+            return this == PUTPAGE || this == PUTPAGEKEYS;
         }
 
         String text() {

@@ -39,12 +39,12 @@ class ComparisonTest {
     @Tag("thorough")
     @Test
     void deployedListsReturnWhatUpdatesWrote(@TempDir Path folder) {
-        assertThat(compareDeployed(folder, "--workloads=update:4,list:2,page:2,idle"))
+        assertThat(compareDeployed(folder, "--workloads=update:4,list:2,page:2,putpage:2,idle"))
                 .as("%s", output)
                 .isZero();
         assertThat(output.toString())
                 .containsPattern("(?m)^\\| 1 \\| list:2 objects \\| \\d+ \\|$")
-                .contains("| page:2 objects |", "| idle objects |");
+                .contains("| page:2 objects |", "| putpage:2 objects |", "| idle objects |");
         assertThat(folder).isEmptyDirectory();
     }
 

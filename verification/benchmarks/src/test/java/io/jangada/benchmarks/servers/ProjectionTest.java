@@ -39,6 +39,6 @@ class ProjectionTest {
         latencyMicros.recordValue(1);
         ProcessorTime time = new ProcessorTime(0, Stream.of(threads)
                 .collect(Collectors.toMap(OfThread::toString, Function.identity())));
-        return new Sample(new Tally(latencyMicros, 0, 1), time, time, 0);
+        return new Sample(new Tally(latencyMicros, 0, 1), time, time, new Memory(0, 0));
     }
 }
