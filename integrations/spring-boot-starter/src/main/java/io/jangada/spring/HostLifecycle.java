@@ -75,7 +75,14 @@ final class HostLifecycle
             return; // The context may start again, but a host opens only once.
         }
         List<String> lateUsers = beans.usersWithDestroyMethod();
+        List<String> stateLifecycles = beans.stateLifecycles();
         if (lateUsers.isEmpty()) {
+            shutdown.run();
+        } else if (!stateLifecycles.isEmpty()) {
+            LOGGER.log(Level.WARNING,
+                    "stopping the Raft member now, because a state machine needs the lifecycle beans {0}. The destroy methods of {1}"
+                            + " cannot use the member; move such work into SmartLifecycle.stop",
+                    stateLifecycles, lateUsers);
             shutdown.run();
         } else {
             beans.shutDownBetweenUsersAndOthers(shutdown);

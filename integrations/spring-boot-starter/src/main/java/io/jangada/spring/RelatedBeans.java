@@ -44,6 +44,13 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
         return users().stream().filter(this::hasDestroyMethod).toList();
     }
 
+    /** The states, and the beans that they need, that Spring stops before it destroys any bean. */
+    List<String> stateLifecycles() {
+        Set<String> all = statesAndTheirNeeds();
+        own().forEach(all::remove);
+        return all.stream().filter(this::hasLifecycle).toList();
+    }
+
     /** Makes Spring destroy the member's users before the beans that stop it. */
     void shutDownAfterUsers() {
         Set<String> users = users();
@@ -72,11 +79,30 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
 
     /* A state may depend on the host too, but must outlast its group. So must all that it needs. */
     private Set<String> users() {
-        List<String> states = STATE_TYPES.stream().flatMap(type -> names(type).stream()).toList();
         Set<String> users = dependents();
-        states.forEach(users::remove);
-        users.removeAll(reached(states, factory::getDependenciesForBean));
+        users.removeAll(statesAndTheirNeeds());
+        if (!names(RunningGroup.class).isEmpty()) {
+            // A class that injects the host probably starts further groups, and its other beans may be their databases.
+            Set<String> injecting = reached(names(RaftHost.class), this::injectors);
+            injecting.addAll(reached(names(RaftNode.class), factory::getDependentBeans));
+            users.retainAll(injecting);
+        }
         return users;
+    }
+
+    private Set<String> statesAndTheirNeeds() {
+        List<String> states = STATE_TYPES.stream().flatMap(type -> names(type).stream()).toList();
+        Set<String> all = reached(states, factory::getDependenciesForBean);
+        all.addAll(states);
+        return all;
+    }
+
+    /* Spring also makes each @Bean depend on its configuration class. */
+    private String[] injectors(String name) {
+        return Stream.of(factory.getDependentBeans(name))
+                .filter(other -> !factory.containsBeanDefinition(other)
+                        || !name.equals(factory.getBeanDefinition(other).getFactoryBeanName()))
+                .toArray(String[]::new);
     }
 
     private Set<String> dependents() {

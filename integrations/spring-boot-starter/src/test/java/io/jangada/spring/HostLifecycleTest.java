@@ -237,6 +237,11 @@ class HostLifecycleTest {
         }
 
         @Bean
+        HostUser database() {
+            return new HostUser(host, stopped);
+        }
+
+        @Bean
         ClosingState state(RaftNode<?> ofTheStarter) {
             return new ClosingState(new HostUser(host, stopped));
         }
@@ -271,7 +276,29 @@ class HostLifecycleTest {
         }).run(context -> assertThat(context).hasNotFailed());
 
         assertThat(ofUser).containsExactly(false);
-        assertThat(ofStates).containsExactly(true);
+        assertThat(ofStates).containsExactly(true, true);
+    }
+
+    static final class StoredApplication {
+        @Bean
+        Count count(Phased storage) {
+            return new Count();
+        }
+    }
+
+    @Test
+    void aLateUserDoesNotKeepTheMemberRunningBeyondItsStorage() {
+        Phased storage = new Phased(0);
+        List<Boolean> stopped = new ArrayList<>();
+
+        member().withBean(Phased.class, () -> storage)
+                .withUserConfiguration(StoredApplication.class)
+                .withInitializer(context -> ((GenericApplicationContext) context)
+                        .registerBean(HostUser.class, new ArrayList<Boolean>()))
+                .run(context -> storage.atStop = new HostUser(context.getBean(RaftHost.class),
+                        stopped)::close);
+
+        assertThat(stopped).containsExactly(true);
     }
 
     /** Knows only the host. */
