@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The cluster checks a {@link DirectoryState} like any other. */
 class DirectoryClusterTest {
-    private static class Sum implements DirectoryState<Long> {
+    static class Sum implements DirectoryState<Long> {
         long sum;
 
         @Override

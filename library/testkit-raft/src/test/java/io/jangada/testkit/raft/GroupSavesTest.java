@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.DirectoryState;
 import io.jangada.raftnode.DirectoryStateMachine;
+import io.jangada.testkit.raft.DirectoryClusterTest.Sum;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.nio.file.Files;
@@ -178,7 +179,7 @@ class GroupSavesTest {
     @Test
     void counterThatAllMembersHaveLostFailsTheTest() {
         assertThatThrownBy(() -> {
-            try (var cluster = RaftCluster.<Long, Counter>start(3, 1, () -> new Counter() {
+            try (var cluster = RaftCluster.<Long, Sum>start(3, 1, () -> new Sum() {
                 private long unsaved;
 
                 @Override
@@ -251,37 +252,17 @@ class GroupSavesTest {
 
     @Test
     void stateThatNeedsNoClosingHasTheLastStateBeforeTheNextOneIsCreated() {
-        List<Counter> counters = new ArrayList<>();
-        try (var cluster = RaftCluster.<Long, Counter>start(3, 1, () -> {
-            assertThat(counters.stream().skip(3)).allMatch(counter -> counter.count == 20);
-            counters.add(new Counter());
+        List<Sum> counters = new ArrayList<>();
+        try (var cluster = RaftCluster.<Long, Sum>start(3, 1, () -> {
+            assertThat(counters.stream().skip(3)).allMatch(counter -> counter.sum == 20);
+            counters.add(new Sum());
             return counters.get(counters.size() - 1);
         }, DirectoryStateMachine::new)) {
             IntStream.range(0, 20).forEach(i -> cluster.propose(Bytes.utf8("count")));
             cluster.runFor(Duration.ofSeconds(1));
         }
 
-        assertThat(counters).hasSize(3 + 1 + 20).allMatch(counter -> counter.count == 20);
-    }
-
-    private static class Counter implements DirectoryState<Long> {
-        long count;
-
-        @Override
-        public Long apply(Bytes command) {
-            return ++count;
-        }
-
-        @Override
-        public void save(Path directory) throws IOException {
-            Files.writeString(directory.resolve("count"), Long.toString(count));
-        }
-
-        @Override
-        public void load(Path directory) throws IOException {
-            Path file = directory.resolve("count");
-            count = Files.exists(file) ? Long.parseLong(Files.readString(file)) : 0;
-        }
+        assertThat(counters).hasSize(3 + 1 + 20).allMatch(counter -> counter.sum == 20);
     }
 
     @Test
