@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 /**
  * The number of keys in one state of the store, for each section of the table of keys. To count a
  * range, this class adds up the sections that lie inside the range, and reads rows only in the two
- * sections at its ends. Immutable.
+ * sections at its ends. Immutable, except for the thread-safe {@link PartCounts} of such ends.
  *
  * <p>Initially, the count of a section is unknown, and its rows must be read. A {@link KeySurvey}
  * counts these sections, and splits those that have grown too long. Commits keep the counts exact,
@@ -75,6 +75,7 @@ final class KeyCounts {
     private final int sectionRows;
     /** The position of a section that needs a survey; -1 if there is none. */
     private final int wanting;
+    private final PartCounts partCounts = new PartCounts();
 
     private KeyCounts(ByteString[] starts, int[] keys, int[] rows, int[] surveyedRows,
             int sectionRows, int wanting) {
@@ -297,10 +298,24 @@ final class KeyCounts {
         for (int i = first; i <= last; i++) {
             boolean isWhole = (i > first || starts[i].equals(from))
                     && (i < last || to.isEmpty());
-            count += isWhole && keys[i] != UNKNOWN_KEYS
-                    ? keys[i]
-                    : rowsOfKeys(state, i == first ? from : starts[i], i == last ? to : end(i));
+            ByteString start = i == first ? from : starts[i];
+            ByteString end = i == last ? to : end(i);
+            if (keys[i] == UNKNOWN_KEYS) {
+                count += rowsOfKeys(state, start, end);
+            } else {
+                count += isWhole ? keys[i] : countPart(state, start, end);
+            }
         }
+        return count;
+    }
+
+    private long countPart(BackendReader state, ByteString from, ByteString to) {
+        OptionalLong known = partCounts.find(from, to);
+        if (known.isPresent()) {
+            return known.getAsLong();
+        }
+        long count = rowsOfKeys(state, from, to);
+        partCounts.remember(from, to, count);
         return count;
     }
 

@@ -40,7 +40,9 @@ public record KeyValue(ByteString key, long createRevision, long modRevision, lo
      * value's bytes in memory.
      */
     public KeyValue keyOnly() {
-        return new KeyValue(key, createRevision, modRevision, version, ByteString.EMPTY, 0);
+        return value.isEmpty() && lease == 0
+                ? this
+                : new KeyValue(key, createRevision, modRevision, version, ByteString.EMPTY, 0);
     }
 
     /** Encodes this as {@code mvccpb.KeyValue}; fields that are 0 or empty are left out. */

@@ -66,7 +66,7 @@ final class PageBuilder {
     RangePage page(BackendReader reader) {
         List<ChangeId> unread = new ArrayList<>();
         for (Present one : found) {
-            if (!one.isWhole()) {
+            if (lacksValue(one)) {
                 unread.add(one.link().id());
             }
         }
@@ -75,8 +75,12 @@ final class PageBuilder {
                 : Lookback.versions(reader, unread)).iterator();
         List<KeyValue> keyValues = new ArrayList<>(found.size());
         for (Present one : found) {
-            keyValues.add(one.isWhole() ? one.keyValue() : read.next().keyValue());
+            keyValues.add(lacksValue(one) ? read.next().keyValue() : one.keyValue());
         }
         return new RangePage(keyValues, hasMore);
+    }
+
+    private boolean lacksValue(Present one) {
+        return options.content() == Content.KEYS_AND_VALUES && !one.isWhole();
     }
 }

@@ -93,16 +93,19 @@ final class RangeCache {
             return state.page(range, options, pageBytesMax);
         }
         long revision = state.resolved(options.revision());
-        RangePage page = cachedPage(state, range, options.at(revision), pageBytesMax);
-        if (page == null) {
-            page = state.page(range, options, pageBytesMax);
-            ByteString end = page.hasMore()
-                    ? KeyRange.single(page.keyValues().get(page.keyValues().size() - 1).key()).end()
-                    : range.end();
-            maybeAdd(CachedRange.of(range.key(), end, revision, options.content(),
-                    page.keyValues()));
+        RangePage cached = cachedPage(state, range, options.at(revision), pageBytesMax);
+        if (cached != null) {
+            countRead(CachedRange.heapBytes(cached.keyValues()));
+            return cached;
         }
-        countRead(CachedRange.heapBytes(page.keyValues()));
+        RangePage page = state.page(range, options, pageBytesMax);
+        ByteString end = page.hasMore()
+                ? KeyRange.single(page.keyValues().get(page.keyValues().size() - 1).key()).end()
+                : range.end();
+        CachedRange read = CachedRange.of(range.key(), end, revision, options.content(),
+                page.keyValues());
+        maybeAdd(read);
+        countRead(read.heapBytes());
         return page;
     }
 

@@ -217,7 +217,11 @@ record Version(Link link, ByteString content) {
             throw new CorruptStoreException(
                     "cannot decode a stored key revision of " + content.size() + " bytes");
         }
-        return content.substring(1).asReadOnlyByteBuffer().getInt();
+        int bytes = 0;
+        for (int i = 1; i < LENGTH_BYTES; i++) {
+            bytes = bytes << Byte.SIZE | Byte.toUnsignedInt(content.byteAt(i));
+        }
+        return bytes;
     }
 
     private static Link readLink(CodedInputStream in) throws IOException {
@@ -257,8 +261,9 @@ record Version(Link link, ByteString content) {
         if (!isInHistory() || content.size() <= LENGTH_BYTES) {
             return Optional.empty();
         }
-        CodedInputStream in = content.substring(LENGTH_BYTES).newCodedInput();
+        CodedInputStream in = content.newCodedInput();
         try {
+            in.skipRawBytes(LENGTH_BYTES);
             KeyValue stored = new KeyValue(key, in.readRawVarint64(), link.id().main(),
                     in.readRawVarint64(), ByteString.EMPTY, in.readRawVarint64());
             if (!isOfPut(stored)) {

@@ -134,6 +134,53 @@ final class KeyCountsTest {
     }
 
     @Test
+    void theEndsOfARangeAreReadAgainOnlyAfterACreationOrADeletion() {
+        try (MvccStore store = MvccStore.open(backend)) {
+            put(store, 0, 1_500);
+            store.countKeys(tasks::add, tasks::add);
+            runAll();
+            KeyRange range = new KeyRange(key(10), key(1_010));
+            assertThat(count(store, range)).isEqualTo(1_000);
+
+            put(store, 5, 15);
+            backend.rows = 0;
+            assertThat(count(store, range)).isEqualTo(1_000);
+            assertThat(backend.rows).isZero();
+
+            delete(store, key(11));
+            assertThat(count(store, range)).isEqualTo(999);
+            put(store, 11, 12);
+            assertThat(count(store, range)).isEqualTo(1_000);
+        }
+    }
+
+    @Test
+    void sectionsWithoutACountAreAlwaysRead() {
+        try (MvccStore store = MvccStore.open(backend)) {
+            KeyRange range = new KeyRange(key(10), key(30));
+            put(store, 0, 20);
+            assertThat(count(store, range)).isEqualTo(10);
+            put(store, 20, 25);
+            assertThat(count(store, range)).isEqualTo(15);
+        }
+    }
+
+    @Test
+    void fewAndShortEndsAreRemembered() {
+        var counts = new PartCounts();
+        for (int i = 0; i <= PartCounts.PARTS_MAX; i++) {
+            counts.remember(key(i), ByteString.EMPTY, i);
+        }
+        ByteString longKey = ByteString.copyFrom(new byte[PartCounts.KEY_BYTES_MAX + 1]);
+        counts.remember(longKey, ByteString.EMPTY, 1);
+
+        assertThat(counts.find(key(0), ByteString.EMPTY)).isEmpty();
+        assertThat(counts.find(longKey, ByteString.EMPTY)).isEmpty();
+        assertThat(counts.find(key(PartCounts.PARTS_MAX), ByteString.EMPTY))
+                .hasValue(PartCounts.PARTS_MAX);
+    }
+
+    @Test
     void readsDoNotWalkOverManyDeletedKeys() {
         try (MvccStore store = MvccStore.open(backend)) {
             store.countKeys(tasks::add, tasks::add);
@@ -279,6 +326,20 @@ final class KeyCountsTest {
         }
         txn.commit();
         batch.commit();
+    }
+
+    private static void delete(MvccStore store, ByteString key) {
+        ApplyBatch batch = store.beginBatch();
+        WriteTxn txn = batch.begin();
+        txn.deleteRange(KeyRange.single(key));
+        txn.commit();
+        batch.commit();
+    }
+
+    private static long count(MvccStore store, KeyRange range) {
+        try (ReadView view = store.view()) {
+            return view.range(range, COUNT).count();
+        }
     }
 
     /** Returns the number of rows that the store reads to count all keys. */
