@@ -150,7 +150,7 @@ public final class Backup {
         hasListed = true;
         ChainEnd end = ChainEnd.find(chains, source, job);
         if (isNewcomer && mayWriterCloseGap(end)) {
-            job.history().stoodBy();
+            job.history().stoodByAtStart(end.last().header());
             job.say("waiting: another \"backup run\" process is writing backup chain "
                     + end.last().header().getChain()
                     + ". The cluster has compacted the next revisions, so this process cannot read them. The other"

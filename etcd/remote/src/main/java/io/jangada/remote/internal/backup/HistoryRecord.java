@@ -45,6 +45,14 @@ final class HistoryRecord {
         hasStoodBy = true;
     }
 
+    /** Like {@link #stoodBy}, if only the age of {@code last} suggests another writer. */
+    void stoodByAtStart(BackupHeader last) {
+        // Release 0.5.0 marks no stop, so each upgrade stands by. If it still runs, its next round shows that.
+        if (ChainFacts.of(last).hasPeriod()) {
+            stoodBy();
+        }
+    }
+
     /** Completes the header with the number 0 of a new chain. Blocks while it reads the chains. */
     void inherit(BackupHeader.Builder first, List<Chain> chains) throws IOException {
         Inventory inventory = Inventory.read(chains);

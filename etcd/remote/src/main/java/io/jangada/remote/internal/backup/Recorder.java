@@ -13,7 +13,6 @@ import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.Tail;
-import io.jangada.remote.internal.retention.ChainFacts;
 import io.jangada.server.internal.shared.text.FileErrors;
 import java.io.IOException;
 import java.util.Collections;
@@ -69,10 +68,7 @@ final class Recorder implements AutoCloseable {
         Takeover rule = new Takeover(last().header(), job.nowMillis(), job.settings());
         if (!rule.isDue()) {
             takeover = rule;
-            // Release 0.5.0 marks no stop, so each upgrade stands by. If it still runs, its next round shows that.
-            if (ChainFacts.of(last().header()).hasPeriod()) {
-                job.history().stoodBy();
-            }
+            job.history().stoodByAtStart(last().header());
             job.status().stored(last().header());
             job.say("standing by: another \"backup run\" process may still be writing backup chain "
                     + last().header().getChain()
