@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * <ul>
  * <li>The writer prunes its own chain, and the chains that it succeeds by the {@link Lineage}.
  * <li>A restored source may be a drill's copy. So without proof of the same source, an earlier chain keeps at least its own period.
+ * <li>The writer itself may back up a copy. So an earlier chain with {@linkplain Lineage#rivals rivals} keeps their periods too.
  * <li>A moment is old only if both clocks say so: the wall clock, and the time for which the backup has recorded since.
  * <li>Files go only if an intact snapshot takes their place.
  * </ul>
@@ -76,10 +77,15 @@ public final class Expiry {
         for (ChainFacts chain : inventory.ofCluster(own.end().getCluster()).reversed()) {
             lineage.successor(chain.number()).ifPresent(next -> {
                 Long nextMillis = periods.get(next.number());
-                if (nextMillis != null && lineage.replacesPeriod(chain, next, own)) {
+                if (nextMillis == null) {
+                    return;
+                }
+                List<ChainFacts> rivals = lineage.rivals(chain);
+                if (rivals.isEmpty() && Lineage.hasSameSource(chain, next)) {
                     periods.put(chain.number(), nextMillis);
-                } else if (nextMillis != null && hasEnded(chain)) {
-                    periods.put(chain.number(), Math.max(nextMillis, chain.keepMillis()));
+                } else if (hasEnded(chain)) {
+                    periods.put(chain.number(), rivals.stream().mapToLong(ChainFacts::keepMillis)
+                            .reduce(Math.max(nextMillis, chain.keepMillis()), Math::max));
                 }
             });
         }

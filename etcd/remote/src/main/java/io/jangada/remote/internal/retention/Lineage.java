@@ -6,6 +6,7 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupRetention;
 import io.jangada.api.internal.BackupStart;
 import io.jangada.remote.internal.identity.Kinship;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,21 +140,23 @@ public final class Lineage {
     }
 
     /**
-     * Whether the writer of {@code own} may apply the period of {@code next} to its predecessor {@code chain}. Without a common run, the
-     * successor may be a clone's. Production's chain would then lie between the two, or be newer than the writer's.
+     * The later chains that are neither the successor of {@code chain}, nor the successor of that one, and so on. Either they or the
+     * successors may be production's, and the others a copy's. A common run with its successor leaves the chain no rivals.
      */
-    boolean replacesPeriod(ChainFacts chain, ChainFacts next, ChainFacts own) {
-        boolean hasRival = chains.stream()
-                .filter(other -> ancestry(other).containsLastSegments(chain.number()))
-                .map(ChainFacts::number).anyMatch(
-                        other -> other > own.number()
-                                || (other > chain.number() && other < next.number()));
-        return hasSameSource(chain, next)
-                && (!hasRival || ancestry(next).getSameRunList().contains(chain.number()));
+    List<ChainFacts> rivals(ChainFacts chain) {
+        List<ChainFacts> rivals = new ArrayList<>();
+        if (!isReplaced(chain)) {
+            chains.stream().filter(other -> other.number() > chain.number()).forEach(rivals::add);
+            Optional<ChainFacts> next = successor(chain.number());
+            for (; next.isPresent(); next = successor(next.get().number())) {
+                rivals.remove(next.get());
+            }
+        }
+        return rivals;
     }
 
-    /* Release 0.5.0 had one period for all its chains. */
-    private static boolean hasSameSource(ChainFacts chain, ChainFacts next) {
+    /** Whether {@code next} may take the place of {@code chain}, and replace its period. Release 0.5.0 had one period for all its chains. */
+    static boolean hasSameSource(ChainFacts chain, ChainFacts next) {
         return next.end().getRetention().hasAncestry()
                 ? ancestry(next).getSameSourceList().contains(chain.number())
                 : chain.number() < next.number() && !chain.end().hasRetention();

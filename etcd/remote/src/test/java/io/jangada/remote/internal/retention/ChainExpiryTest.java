@@ -68,6 +68,33 @@ class ChainExpiryTest {
     }
 
     @Test
+    void secondChainOfACloneShortensNothingBesideProduction() throws IOException {
+        first.keep(1_000);
+        first.run(1);
+        ModelChain clone = dest.beginAfter(first, Source.RESTARTED);
+        clone.keep(1);
+        ModelChain production = dest.beginAfter(first, Source.RESTORED);
+        clone.run(1);
+        ModelChain rebooted = dest.beginAfter(clone, Source.RESTARTED);
+        production.run(1);
+        rebooted.keep(1);
+        rebooted.run(30);
+        assertThat(dest.chains).contains(first);
+    }
+
+    @Test
+    void copyOfOldDisksObeysAPeriodThatProductionHasRaised() throws IOException {
+        ModelChain production = dest.beginAfter(first, Source.RESTORED);
+        production.keep(1_000);
+        production.run(1);
+        ModelChain copy = dest.beginAfter(first, Source.RESTARTED);
+        production.run(1);
+        copy.keep(1);
+        copy.run(30);
+        assertThat(dest.chains).contains(first);
+    }
+
+    @Test
     void copyOfOldDisksDoesNotShortenTheChainBeforeARestore() throws IOException {
         first.keep(1_000);
         first.run(1);

@@ -27,6 +27,41 @@ class RandomExpiryTest {
         }
     }
 
+    /* This rule knows nothing of successors. Either side may begin a chain at any time, and the copy may come from any older disk. */
+    @Test
+    void copyDeletesNothingThatARunningProductionKeeps() {
+        for (long seed = 0; seed < 300; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            assertDoesNotThrow(() -> runBesideCopies(random), "seed " + seed);
+        }
+    }
+
+    private static void runBesideCopies(SplittableRandom random) throws IOException {
+        ModelDestination dest = new ModelDestination();
+        List<ModelChain> production = new ArrayList<>(List.of(dest.begin(random.nextInt(1, 9))));
+        production.getLast().run(1);
+        ModelChain copy = dest.beginAfter(production.getLast(), Source.RESTARTED);
+        List<Source> sources = List.of(Source.RUNNING, Source.RESTARTED, Source.RESTORED,
+                Source.ELSEWHERE);
+        for (int step = 0; step < 12; step++) {
+            Source source = sources.get(random.nextInt(sources.size()));
+            switch (random.nextInt(4)) {
+                case 0 -> production.add(dest.beginAfter(production.getLast(), source));
+                case 1 -> copy = dest.beginAfter(copy, source);
+                case 2 -> copy = dest.beginAfter(production.get(random.nextInt(production.size())),
+                        Source.RESTARTED);
+                default -> dest.nowMillis += HOUR_MILLIS;
+            }
+            production.getLast().keep(1_000);
+            production.getLast().run(1);
+            copy.keep(1);
+            copy.run(3);
+            assertThat(dest.chains).as(dest::toString).containsAll(production);
+            assertThat(production).as(dest::toString)
+                    .allMatch(chain -> chain.snapshots.size() == chain.end.getNumber());
+        }
+    }
+
     private static final class Story {
         private final SplittableRandom random;
         private final ModelDestination dest = new ModelDestination();
@@ -124,7 +159,11 @@ class RandomExpiryTest {
             for (ModelChain chain : line) {
                 long periodMillis = own.keepMillis();
                 for (int i = line.indexOf(chain); i < line.size() - 1; i++) {
-                    if (line.get(i + 1).source == Source.RESTORED || mayBeAClone(line, i + 1)) {
+                    List<ModelChain> drills = laterDrills(line, i);
+                    for (ModelChain drill : drills) {
+                        periodMillis = Math.max(periodMillis, drill.keepMillis());
+                    }
+                    if (line.get(i + 1).source == Source.RESTORED || !drills.isEmpty()) {
                         boolean isSilent = ageMillis(line.get(i).end.build(), own,
                                 clockMillis) > HOUR_MILLIS;
                         periodMillis = Math.max(periodMillis,
@@ -146,14 +185,13 @@ class RandomExpiryTest {
             return cuts;
         }
 
-        /* Beside a drill at its addresses, a restarted production looks like a clone beside a restored production. */
-        private boolean mayBeAClone(List<ModelChain> line, int at) {
-            return line.get(at).source == Source.RESTARTED && dest.chains.stream()
-                    .filter(other -> other.source == Source.RESTORED && !line.contains(other))
-                    .map(ModelChain::number)
-                    .anyMatch(drill -> drill > line.getLast().number()
-                            || (drill > line.get(at - 1).number()
-                                    && drill < line.get(at).number()));
+        /* The files do not show that such a drill is not production, and the line a copy. */
+        private List<ModelChain> laterDrills(List<ModelChain> line, int at) {
+            return line.get(at + 1).source == Source.RUNNING
+                    ? List.of()
+                    : dest.chains.stream().filter(other -> other.source != Source.OTHER_CLUSTER
+                            && !line.contains(other) && other.number() > line.get(at).number())
+                            .toList();
         }
 
         private static long ageMillis(BackupHeader moment, ModelChain own, long clockMillis) {
