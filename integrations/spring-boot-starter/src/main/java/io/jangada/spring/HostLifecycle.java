@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -33,6 +35,7 @@ final class HostLifecycle
     private final Runnable opened;
     private final ConfigurableApplicationContext context;
     private final RelatedBeans beans;
+    private final AtomicBoolean isShuttingDown = new AtomicBoolean();
     private volatile boolean isRunning;
     private volatile boolean isRefreshed;
 
@@ -48,7 +51,7 @@ final class HostLifecycle
     @Override
     public void afterSingletonsInstantiated() {
         beans.orderAround(NAME);
-        beans.shutDownAfterUsers(); // If the start fails, Spring may destroy the beans without a stop.
+        beans.runBeforeDestruction(this::shutDown); // If the start fails, Spring may destroy the beans without a stop.
     }
 
     @Override
@@ -74,15 +77,25 @@ final class HostLifecycle
         if (isRefreshed && !context.isClosed()) {
             return; // The context may start again, but a host opens only once.
         }
+        shutDown();
+        isRunning = false;
+    }
+
+    private void shutDown() {
+        if (isShuttingDown.getAndSet(true)) {
+            return;
+        }
         List<String> lateUsers = beans.usersWithDestroyMethod();
-        List<String> stateLifecycles = beans.stateLifecycles();
         if (lateUsers.isEmpty()) {
             shutdown.run();
-        } else if (!stateLifecycles.isEmpty()) {
+            return;
+        }
+        Optional<String> risk = riskOfDelay();
+        if (risk.isPresent()) {
             LOGGER.log(Level.WARNING,
-                    "stopping the Raft member now, because a state machine needs the lifecycle beans {0}. The destroy methods of {1}"
-                            + " cannot use the member; move such work into SmartLifecycle.stop",
-                    stateLifecycles, lateUsers);
+                    "stopping the Raft member now, because {0}. The destroy methods of {1} cannot use the member;"
+                            + " if they need it, move that work into SmartLifecycle.stop",
+                    risk.get(), lateUsers);
             shutdown.run();
         } else {
             beans.shutDownBetweenUsersAndOthers(shutdown);
@@ -91,7 +104,19 @@ final class HostLifecycle
                             + " beans, whose destroy methods may still need the member: {0}",
                     lateUsers);
         }
-        isRunning = false;
+    }
+
+    /* If Spring closed the storage of a running group, a save could store a part of the state, and the log would drop the rest. */
+    private Optional<String> riskOfDelay() {
+        List<Long> undeclared = beans.undeclaredGroups(host);
+        if (!undeclared.isEmpty()) {
+            return Optional.of("the RaftNode of group " + undeclared.get(0)
+                    + " is no bean, so Spring might close its storage first");
+        }
+        List<String> lifecycles = beans.neededLifecycles();
+        return lifecycles.isEmpty()
+                ? Optional.empty()
+                : Optional.of("a group depends on the lifecycle beans " + lifecycles);
     }
 
     @Override

@@ -1,12 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.spring;
 
-import io.jangada.raftnode.DirectoryState;
-import io.jangada.raftnode.MemoryState;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
-import io.jangada.raftnode.StateMachine;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,15 +21,14 @@ import org.springframework.util.StringUtils;
 /** The beans that a member needs, and the beans that use it, directly or through others. For the thread that starts or stops the context. */
 record RelatedBeans(ConfigurableListableBeanFactory factory) {
     private static final String SHUTDOWN_STEP = "raftShutdownStep";
-    private static final List<Class<?>> STATE_TYPES = List.of(StateMachine.class, MemoryState.class,
-            DirectoryState.class);
+    private static final String FIRST_STEP = "raftFirstDestructionStep";
 
     /**
      * Makes the bean {@code lifecycle} start after the beans that the groups need, and before the member's users, whatever their phases.
      * Spring itself orders two beans with life cycles only if one depends directly on the other.
      */
     void orderAround(String lifecycle) {
-        Set<String> needed = reached(names(RaftNode.class), factory::getDependenciesForBean);
+        Set<String> needed = needed();
         Set<String> users = dependents();
         needed.stream().filter(this::hasLifecycle)
                 .forEach(name -> factory.registerDependentBean(name, lifecycle));
@@ -44,23 +41,31 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
         return users().stream().filter(this::hasDestroyMethod).toList();
     }
 
-    /** The states, and the beans that they need, that Spring stops before it destroys any bean. */
-    List<String> stateLifecycles() {
-        Set<String> all = statesAndTheirNeeds();
-        own().forEach(all::remove);
-        return all.stream().filter(this::hasLifecycle).toList();
+    /** The beans that the groups need, and that Spring stops before it destroys any bean. */
+    List<String> neededLifecycles() {
+        return needed().stream().filter(this::hasLifecycle).toList();
     }
 
-    /** Makes Spring destroy the member's users before the beans that stop it. */
-    void shutDownAfterUsers() {
-        Set<String> users = users();
-        Stream.of(HostShutdown.class, RunningGroup.class).flatMap(type -> names(type).stream())
-                .forEach(own -> users.forEach(user -> factory.registerDependentBean(own, user)));
+    /** The groups of {@code host} whose nodes are no beans. Any bean may hold their storage, and Spring would not know. */
+    List<Long> undeclaredGroups(RaftHost host) {
+        List<Long> groups = new ArrayList<>(host.startedGroups());
+        for (String name : names(RaftNode.class)) {
+            // Without a started group, the host may not be open, and the call would open it.
+            if (!groups.isEmpty() && factory.getSingleton(name) instanceof RaftNode<?> node) {
+                groups.remove(Long.valueOf(node.details().group()));
+            }
+        }
+        return groups;
+    }
+
+    /** Makes Spring run {@code step} before it destroys the beans that exist now, because it destroys the newest bean first. */
+    void runBeforeDestruction(DisposableBean step) {
+        register(FIRST_STEP, step);
     }
 
     /**
-     * Makes Spring run {@code shutdown} after it has destroyed the member's users, and before it destroys any other bean: each may be a
-     * state. Call it only while the context closes, because the end of any such bean then stops the member.
+     * Makes Spring run {@code shutdown} after it has destroyed the member's users, and before it destroys any other bean.
+     * Call it only while the context closes, because the end of any such bean then stops the member.
      */
     void shutDownBetweenUsersAndOthers(HostShutdown shutdown) {
         // The step has a name of its own. A state may depend on the shutdown's bean, and Spring would break that cycle at the state.
@@ -72,37 +77,24 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
                 factory.registerDependentBean(name, SHUTDOWN_STEP);
             }
         }
+        register(SHUTDOWN_STEP, shutdown);
+    }
+
+    private void register(String name, DisposableBean step) {
         if (factory instanceof DefaultSingletonBeanRegistry registry) {
-            registry.registerDisposableBean(SHUTDOWN_STEP, shutdown);
+            registry.registerDisposableBean(name, step);
         }
     }
 
     /* A state may depend on the host too, but must outlast its group. So must all that it needs. */
     private Set<String> users() {
         Set<String> users = dependents();
-        users.removeAll(statesAndTheirNeeds());
-        if (!names(RunningGroup.class).isEmpty()) {
-            // A class that injects the host probably starts further groups, and its other beans may be their databases.
-            Set<String> injecting = reached(names(RaftHost.class), this::injectors);
-            injecting.addAll(reached(names(RaftNode.class), factory::getDependentBeans));
-            users.retainAll(injecting);
-        }
+        users.removeAll(needed());
         return users;
     }
 
-    private Set<String> statesAndTheirNeeds() {
-        List<String> states = STATE_TYPES.stream().flatMap(type -> names(type).stream()).toList();
-        Set<String> all = reached(states, factory::getDependenciesForBean);
-        all.addAll(states);
-        return all;
-    }
-
-    /* Spring also makes each @Bean depend on its configuration class. */
-    private String[] injectors(String name) {
-        return Stream.of(factory.getDependentBeans(name))
-                .filter(other -> !factory.containsBeanDefinition(other)
-                        || !name.equals(factory.getBeanDefinition(other).getFactoryBeanName()))
-                .toArray(String[]::new);
+    private Set<String> needed() {
+        return reached(names(RaftNode.class), factory::getDependenciesForBean);
     }
 
     private Set<String> dependents() {

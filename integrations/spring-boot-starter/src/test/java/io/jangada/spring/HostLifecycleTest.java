@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -191,44 +192,45 @@ class HostLifecycleTest {
         assertThat(database.hasSavedWhileOpen).isTrue();
     }
 
-    /** Starts its own group. Spring would destroy the database first, because it is the later bean. */
+    /** Starts its own group, and closes its database. */
     static final class Shards implements AutoCloseable {
+        final SlowDatabase database = new SlowDatabase();
         final RaftNode<Long> node;
-        boolean hasClosedWhileRunning;
 
-        Shards(RaftHost host, JangadaProperties properties, SlowDatabase database)
-                throws IOException {
-            node = host.start(properties.groupBuilder().build(),
-                    new DirectoryStateMachine<>(database));
+        Shards(RaftHost host) throws IOException {
+            node = host.start(secondGroup(host), new DirectoryStateMachine<>(database));
         }
 
         @Override
         public void close() {
-            hasClosedWhileRunning = !node.status().stopped();
+            database.close();
         }
     }
 
-    @Test
-    void theStateOfAnOwnGroupStaysOpenAfterALateUser() {
-        SlowDatabase database = new SlowDatabase();
-        List<Shards> groups = new ArrayList<>();
-
-        member().withBean(Shards.class).withBean(SlowDatabase.class, () -> database)
-                .run(context -> {
-                    groups.add(context.getBean(Shards.class));
-                    propose(groups.get(0).node);
-                    var unusedSave = groups.get(0).node.takeSnapshot();
-                    database.saving.await();
-                });
-
-        assertThat(groups.get(0).hasClosedWhileRunning).isTrue();
-        assertThat(database.closed.getCount()).isZero();
-        assertThat(database.hasSavedWhileOpen).isTrue();
+    private static GroupConfig secondGroup(RaftHost host) {
+        return GroupConfig.builder(2, GroupStart.NEW,
+                List.of(Member.of(host.memberId(), "127.0.0.1:0"))).build();
     }
 
-    /** Spring makes each of its beans depend on the host. */
-    static final class ShardConfiguration {
-        private final RaftHost host;
+    @Test
+    void aBeanThatStartsAGroupClosesItsDatabaseAfterASave() {
+        List<SlowDatabase> databases = new ArrayList<>();
+
+        member().withBean(Shards.class).run(context -> {
+            Shards shards = context.getBean(Shards.class);
+            databases.add(shards.database);
+            propose(shards.node);
+            var unusedSave = shards.node.takeSnapshot();
+            shards.database.saving.await();
+        });
+
+        assertThat(databases.get(0).closed.getCount()).isZero();
+        assertThat(databases.get(0).hasSavedWhileOpen).isTrue();
+    }
+
+    /** Starts a second group. Spring makes its database depend on the host, like a user. */
+    static class ShardConfiguration {
+        final RaftHost host;
         private final List<Boolean> stopped;
 
         ShardConfiguration(RaftHost host, List<Boolean> stopped) {
@@ -242,41 +244,72 @@ class HostLifecycleTest {
         }
 
         @Bean
-        ClosingState state(RaftNode<?> ofTheStarter) {
-            return new ClosingState(new HostUser(host, stopped));
+        Object shard(HostUser database) throws IOException {
+            return List.of(start());
+        }
+
+        RaftNode<Long> start() throws IOException {
+            return host.start(secondGroup(host), new MemoryStateMachine<>(new Count()));
         }
     }
 
-    record ClosingState(HostUser user) implements DirectoryState<Long>, AutoCloseable {
-        @Override
-        public Long apply(Bytes command) {
-            return 0L;
+    static final class DeclaredShardConfiguration extends ShardConfiguration {
+        DeclaredShardConfiguration(RaftHost host, List<Boolean> stopped) {
+            super(host, stopped);
         }
 
+        @Bean
         @Override
-        public void save(Path into) {}
+        RaftNode<Long> shard(HostUser database) throws IOException {
+            return start();
+        }
+    }
 
-        @Override
-        public void load(Path from) {}
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void theMemberWaitsForALateUserOnlyIfAllNodesAreBeans(boolean isDeclared,
+            boolean failsToStart) {
+        List<Boolean> ofDatabase = new ArrayList<>();
+        List<Boolean> ofUser = new ArrayList<>();
+        Class<?> shards = isDeclared ? DeclaredShardConfiguration.class : ShardConfiguration.class;
 
-        @Override
-        public void close() {
-            user.close();
+        // The starter runs no group if the application declares a node.
+        (isDeclared ? member() : member().withBean(Count.class)).withInitializer(context -> {
+            ((GenericApplicationContext) context).registerBean(shards, ofDatabase);
+            ((GenericApplicationContext) context).registerBean("user", HostUser.class, ofUser);
+            failIf(failsToStart, context);
+        }).run(context -> assertThat(context.getStartupFailure() != null).isEqualTo(failsToStart));
+
+        assertThat(ofDatabase).containsExactly(true);
+        assertThat(ofUser).containsExactly(!isDeclared);
+    }
+
+    private static void failIf(boolean failsToStart, ConfigurableApplicationContext context) {
+        context.addApplicationListener(event -> {
+            if (failsToStart && event instanceof ContextRefreshedEvent) {
+                throw new IllegalStateException("a listener has failed");
+            }
+        });
+    }
+
+    /** Its bean gets the host only through this class. */
+    record LockConfiguration(RaftHost host, List<Boolean> stopped) {
+        @Bean
+        HostUser lock() {
+            return new HostUser(host, stopped);
         }
     }
 
     @Test
-    void aStateClosesAfterTheMemberAlthoughItDependsOnTheHostAndTheNode() {
-        List<Boolean> ofStates = new ArrayList<>();
-        List<Boolean> ofUser = new ArrayList<>();
+    void aBeanThatGetsTheHostFromItsConfigurationIsALateUser() {
+        List<Boolean> stopped = new ArrayList<>();
 
-        member().withBean(Count.class).withInitializer(context -> {
-            ((GenericApplicationContext) context).registerBean(HostUser.class, ofUser);
-            ((GenericApplicationContext) context).registerBean(ShardConfiguration.class, ofStates);
-        }).run(context -> assertThat(context).hasNotFailed());
+        member().withBean(Count.class)
+                .withInitializer(context -> ((GenericApplicationContext) context)
+                        .registerBean(LockConfiguration.class, stopped))
+                .run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(ofUser).containsExactly(false);
-        assertThat(ofStates).containsExactly(true, true);
+        assertThat(stopped).containsExactly(false);
     }
 
     static final class StoredApplication {
@@ -313,7 +346,8 @@ class HostLifecycleTest {
 
         @Override
         public void close() {
-            stopped.add(host.node(1).map(node -> node.status().stopped()).orElse(true));
+            stopped.add(host.startedGroups().stream().flatMap(group -> host.node(group).stream())
+                    .allMatch(node -> node.status().stopped()));
         }
     }
 
@@ -324,11 +358,7 @@ class HostLifecycleTest {
 
         member().withBean(Count.class).withInitializer(context -> {
             ((GenericApplicationContext) context).registerBean(HostUser.class, stopped);
-            context.addApplicationListener(event -> {
-                if (failsToStart && event instanceof ContextRefreshedEvent) {
-                    throw new IllegalStateException("a listener has failed");
-                }
-            });
+            failIf(failsToStart, context);
         }).run(context -> assertThat(context.getStartupFailure() != null).isEqualTo(failsToStart));
 
         assertThat(stopped).containsExactly(false);
@@ -449,8 +479,7 @@ class HostLifecycleTest {
         final CompletableFuture<Long> leader = new CompletableFuture<>();
 
         OwnGroup(RaftHost host) throws IOException {
-            host.start(GroupConfig.builder(2, GroupStart.NEW,
-                    List.of(Member.of(host.memberId(), "127.0.0.1:0"))).build(),
+            host.start(secondGroup(host),
                     new MemoryStateMachine<>(new Count())).addObserver(new RaftObserver() {
                         @Override
                         public void leaderChanged(long id, long term) {
