@@ -48,6 +48,7 @@ options+=(-Djdk.tls.server.disableExtensions=server_name)
 # Do not add AOTCompileEagerly: compiling all recorded methods at the start takes the processors from the first requests.
 server_options=(-XX:MaxInlineLevel=9 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500)
 # The quick compiler inlines less and ends sooner. Methods that only the start needs do not reach the optimizing compiler.
+# A higher notification level makes the start cheaper, but the warm-up longer.
 server_options+=(-XX:C1MaxInlineSize=10 -XX:Tier2InvokeNotifyFreqLog=13)
 # Only the optimizing compiler uses the processor's instructions for AES-GCM, which are 40 times as fast. TLS calls these methods once for
 # each record. So with the usual thresholds, the first 50 MB of large messages would hold up the event loops, and the heartbeats with them.
