@@ -68,6 +68,7 @@ final class HostLifecycle
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (event.getApplicationContext().equals(context)) {
+            beans.orderAround(NAME); // Lazy beans with a life cycle exist only now.
             isRefreshed = true;
         }
     }
@@ -84,6 +85,12 @@ final class HostLifecycle
     private void shutDown() {
         if (isShuttingDown.getAndSet(true)) {
             return;
+        }
+        List<String> others = beans.otherDependentsWithDestroyMethod();
+        if (!others.isEmpty()) {
+            LOGGER.log(Level.INFO,
+                    "the Raft member stops before Spring destroys {0}, so their destroy methods cannot use it",
+                    others);
         }
         List<String> lateUsers = beans.usersWithDestroyMethod();
         if (lateUsers.isEmpty()) {

@@ -29,16 +29,23 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
      */
     void orderAround(String lifecycle) {
         Set<String> needed = needed();
-        Set<String> users = dependents();
+        Set<String> users = dependents(RaftHost.class);
         needed.stream().filter(this::hasLifecycle)
                 .forEach(name -> factory.registerDependentBean(name, lifecycle));
         users.stream().filter(name -> hasLifecycle(name) && !needed.contains(name))
                 .forEach(name -> factory.registerDependentBean(lifecycle, name));
     }
 
-    /** The names of the beans that may still call the member while Spring destroys them. */
+    /** The names of the beans that may still call a node while Spring destroys them. */
     List<String> usersWithDestroyMethod() {
         return users().stream().filter(this::hasDestroyMethod).toList();
+    }
+
+    /** The names of the other beans that depend on the host, and have a destroy method. Each may hold the storage of a group. */
+    List<String> otherDependentsWithDestroyMethod() {
+        Set<String> others = dependents(RaftHost.class);
+        others.removeAll(users());
+        return others.stream().filter(this::hasDestroyMethod).toList();
     }
 
     /** The beans that the groups need, and that Spring stops before it destroys any bean. */
@@ -52,7 +59,11 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
         for (String name : names(RaftNode.class)) {
             // Without a started group, the host may not be open, and the call would open it.
             if (!groups.isEmpty() && factory.getSingleton(name) instanceof RaftNode<?> node) {
-                groups.remove(Long.valueOf(node.details().group()));
+                try {
+                    groups.remove(Long.valueOf(node.details().group()));
+                } catch (IllegalStateException hostClosed) {
+                    return List.of();
+                }
             }
         }
         return groups;
@@ -64,7 +75,7 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
     }
 
     /**
-     * Makes Spring run {@code shutdown} after it has destroyed the member's users, and before it destroys any other bean.
+     * Makes Spring run {@code shutdown} after it has destroyed the users of the nodes, and before it destroys any other bean.
      * Call it only while the context closes, because the end of any such bean then stops the member.
      */
     void shutDownBetweenUsersAndOthers(HostShutdown shutdown) {
@@ -86,9 +97,9 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
         }
     }
 
-    /* A state may depend on the host too, but must outlast its group. So must all that it needs. */
+    /* A bean that depends on a node is newer than its group. One that only depends on the host may be a group's storage. */
     private Set<String> users() {
-        Set<String> users = dependents();
+        Set<String> users = dependents(RaftNode.class);
         users.removeAll(needed());
         return users;
     }
@@ -97,8 +108,8 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
         return reached(names(RaftNode.class), factory::getDependenciesForBean);
     }
 
-    private Set<String> dependents() {
-        Set<String> dependents = reached(names(RaftHost.class), factory::getDependentBeans);
+    private Set<String> dependents(Class<?> type) {
+        Set<String> dependents = reached(names(type), factory::getDependentBeans);
         own().forEach(dependents::remove);
         return dependents;
     }

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -276,7 +277,7 @@ class HostLifecycleTest {
         // The starter runs no group if the application declares a node.
         (isDeclared ? member() : member().withBean(Count.class)).withInitializer(context -> {
             ((GenericApplicationContext) context).registerBean(shards, ofDatabase);
-            ((GenericApplicationContext) context).registerBean("user", HostUser.class, ofUser);
+            ((GenericApplicationContext) context).registerBean(NodeUser.class, ofUser);
             failIf(failsToStart, context);
         }).run(context -> assertThat(context.getStartupFailure() != null).isEqualTo(failsToStart));
 
@@ -292,24 +293,32 @@ class HostLifecycleTest {
         });
     }
 
-    /** Its bean gets the host only through this class. */
-    record LockConfiguration(RaftHost host, List<Boolean> stopped) {
+    /** Spring records no dependency for the state's database, but one of the database on the host. */
+    record OptionalConfiguration(RaftHost host, List<Boolean> stopped) {
         @Bean
-        HostUser lock() {
+        HostUser database() {
             return new HostUser(host, stopped);
+        }
+
+        @Bean
+        Count count(Optional<HostUser> database) {
+            return new Count();
         }
     }
 
     @Test
-    void aBeanThatGetsTheHostFromItsConfigurationIsALateUser() {
-        List<Boolean> stopped = new ArrayList<>();
+    void aBeanThatOnlyDependsOnTheHostIsDestroyedAfterTheMemberHasStopped() {
+        List<Boolean> ofDatabase = new ArrayList<>();
+        List<Boolean> ofUser = new ArrayList<>();
 
-        member().withBean(Count.class)
-                .withInitializer(context -> ((GenericApplicationContext) context)
-                        .registerBean(LockConfiguration.class, stopped))
-                .run(context -> assertThat(context).hasNotFailed());
+        member().withInitializer(context -> {
+            ((GenericApplicationContext) context).registerBean(NodeUser.class, ofUser);
+            ((GenericApplicationContext) context).registerBean(OptionalConfiguration.class,
+                    ofDatabase);
+        }).run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(stopped).containsExactly(false);
+        assertThat(ofUser).containsExactly(false);
+        assertThat(ofDatabase).containsExactly(true);
     }
 
     static final class StoredApplication {
@@ -327,7 +336,7 @@ class HostLifecycleTest {
         member().withBean(Phased.class, () -> storage)
                 .withUserConfiguration(StoredApplication.class)
                 .withInitializer(context -> ((GenericApplicationContext) context)
-                        .registerBean(HostUser.class, new ArrayList<Boolean>()))
+                        .registerBean(NodeUser.class, new ArrayList<Boolean>()))
                 .run(context -> storage.atStop = new HostUser(context.getBean(RaftHost.class),
                         stopped)::close);
 
@@ -351,13 +360,20 @@ class HostLifecycleTest {
         }
     }
 
+    record NodeUser(RaftNode<?> node, List<Boolean> stopped) implements AutoCloseable {
+        @Override
+        public void close() {
+            stopped.add(node.status().stopped());
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aUserOfTheHostIsDestroyedWhileTheMemberRuns(boolean failsToStart) {
+    void aUserOfTheNodeIsDestroyedWhileTheMemberRuns(boolean failsToStart) {
         List<Boolean> stopped = new ArrayList<>();
 
         member().withBean(Count.class).withInitializer(context -> {
-            ((GenericApplicationContext) context).registerBean(HostUser.class, stopped);
+            ((GenericApplicationContext) context).registerBean(NodeUser.class, stopped);
             failIf(failsToStart, context);
         }).run(context -> assertThat(context.getStartupFailure() != null).isEqualTo(failsToStart));
 
@@ -472,6 +488,31 @@ class HostLifecycleTest {
 
         application.run(context -> assertThat(propose(context.getBean(RaftNode.class)))
                 .isEqualTo(commands + 1));
+    }
+
+    @Test
+    void aLazyBeanMayProposeWhileItStops() {
+        List<Object> results = new ArrayList<>();
+
+        member().withBean(Count.class).withBean(Sender.class).withBean(LateConsumer.class)
+                .withInitializer(context -> context.addBeanFactoryPostProcessor(
+                        new LazyInitializationBeanFactoryPostProcessor()))
+                .run(context -> {
+                    LateConsumer consumer = context.getBean(LateConsumer.class);
+                    consumer.atStop = () -> results.add(propose(consumer.sender.node()));
+                    propose(consumer.sender.node());
+                });
+
+        assertThat(results).containsExactly(2L);
+    }
+
+    static final class LateConsumer extends Phased {
+        final Sender sender;
+
+        LateConsumer(Sender sender) {
+            super(0);
+            this.sender = sender;
+        }
     }
 
     /** Starts a group of its own, and observes it. */
