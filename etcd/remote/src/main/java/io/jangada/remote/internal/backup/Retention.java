@@ -137,8 +137,8 @@ final class Retention {
         expiry.periodsMillis(keepMillis).forEach((chain, millis) -> {
             if (keepMillis > 0 && millis > keepMillis) {
                 job.say("keeping backup chain " + chain + " for " + Coverage.periodText(millis)
-                        + " (the retention period stored with it). --keep does not apply, because these files may"
-                        + " be from a different cluster");
+                        + " (the retention period stored with it or with a later chain; see \"backup list\")."
+                        + " --keep does not apply, because these files may be from a different cluster");
             }
         });
     }

@@ -4,6 +4,7 @@ package io.jangada.remote.internal.backup;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupObservation;
 import io.jangada.api.internal.BackupSource;
+import io.jangada.remote.internal.retention.ChainFacts;
 import java.util.Optional;
 
 /**
@@ -34,6 +35,6 @@ record Round(long revision, long timeMillis, long sinceMillis, Optional<BackupOb
             return revision < segment.getRevision();
         }
         return timeMillis <= segment.getTimeMillis()
-                || observedHash == Takeover.writerOf(segment).getObservedHash();
+                || observedHash == ChainFacts.of(segment).writer().getObservedHash();
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.remote.internal.backup;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupWriter;
+import io.jangada.remote.internal.retention.ChainFacts;
 import java.time.Duration;
 
 /**
@@ -10,9 +11,6 @@ import java.time.Duration;
  * only after it has missed a change or a heartbeat. Time passes in rounds, which never take less than their nominal time.
  */
 final class Takeover {
-    /** Release 0.5.0 does not record its {@code --max-lag}. This is its default. */
-    private static final long UNKNOWN_LAG_MILLIS = 10_000;
-
     private final long roundMillis;
     private final long ownLagMillis;
     private BackupWriter writer;
@@ -24,19 +22,12 @@ final class Takeover {
     Takeover(BackupHeader last, long nowMillis, BackupSettings own) {
         roundMillis = own.round().toMillis();
         ownLagMillis = own.lagMax().toMillis();
-        writer = writerOf(last);
+        writer = ChainFacts.of(last).writer();
         quietMillis = Math.max(0, nowMillis - last.getTimeMillis());
     }
 
-    /** The promises of the command that has written {@code segment}. Release 0.5.0 writes in each round, and needs no heartbeat. */
-    static BackupWriter writerOf(BackupHeader segment) {
-        return segment.getWriter().getNumber() == segment.getNumber()
-                ? segment.getWriter()
-                : BackupWriter.newBuilder().setLagMillis(UNKNOWN_LAG_MILLIS).build();
-    }
-
     void sawSegment(BackupHeader segment) {
-        writer = writerOf(segment);
+        writer = ChainFacts.of(segment).writer();
         quietMillis = 0;
         waitedMillis = 0;
     }

@@ -3,6 +3,7 @@ package io.jangada.remote.internal.retention;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupStart;
+import io.jangada.api.internal.BackupWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,8 @@ public record ChainFacts(BackupHeader end, List<BackupHeader> snapshots, Set<Lon
 
     /** The retention period if neither a flag nor the destination gives one. */
     public static final long DEFAULT_KEEP_MILLIS = Duration.ofDays(7).toMillis();
+    /** Release 0.5.0 does not record its {@code --max-lag}. This is its default. */
+    private static final long UNKNOWN_LAG_MILLIS = 10_000;
 
     public ChainFacts {
         snapshots = List.copyOf(snapshots);
@@ -36,6 +39,19 @@ public record ChainFacts(BackupHeader end, List<BackupHeader> snapshots, Set<Lon
 
     long endMillis() {
         return end.getTimeMillis();
+    }
+
+    /** The promises of the command that has written the last segment. Release 0.5.0 writes in each round, and needs no heartbeat. */
+    public BackupWriter writer() {
+        return end.getWriter().getNumber() == end.getNumber()
+                ? end.getWriter()
+                : BackupWriter.newBuilder().setLagMillis(UNKNOWN_LAG_MILLIS).build();
+    }
+
+    /** Whether that command has neither stopped nor missed its heartbeat. */
+    boolean mayHaveWriter(long nowMillis) {
+        return !writer().getHasStopped() && nowMillis
+                - endMillis() < writer().getHeartbeatMillis() + writer().getLagMillis();
     }
 
     /** Whether the chain's last writer has recorded its retention period. */

@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * <li>The writer prunes its own chain, and the chains that it succeeds by the {@link Lineage}.
  * <li>A restored source may be a drill's copy. So without proof of the same source, an earlier chain keeps at least its own period.
  * <li>The writer itself may back up a copy. So an earlier chain with {@linkplain Lineage#rivals rivals} keeps their periods too.
+ *     No chain gets less than the period of another live writer that may have promised it.
  * <li>A moment is old only if both clocks say so: the wall clock, and the time for which the backup has recorded since.
  * <li>Files go only if an intact snapshot takes their place.
  * </ul>
@@ -73,7 +74,8 @@ public final class Expiry {
 
     /** The retention period of each chain that the writer may prune now. */
     public Map<Long, Long> periodsMillis(long keepMillis) {
-        Map<Long, Long> periods = new TreeMap<>(Map.of(own.number(), keepMillis));
+        Map<Long, Long> periods = new TreeMap<>(
+                Map.of(own.number(), Math.max(keepMillis, liveLaterMillis())));
         for (ChainFacts chain : inventory.ofCluster(own.end().getCluster()).reversed()) {
             lineage.successor(chain.number()).ifPresent(next -> {
                 Long nextMillis = periods.get(next.number());
@@ -82,7 +84,9 @@ public final class Expiry {
                 }
                 List<ChainFacts> rivals = lineage.rivals(chain);
                 if (rivals.isEmpty() && Lineage.hasSameSource(chain, next)) {
-                    periods.put(chain.number(), nextMillis);
+                    boolean mayGoOn = chain.mayHaveWriter(nowMillis) && !lineage.isReplaced(chain);
+                    periods.put(chain.number(),
+                            mayGoOn ? Math.max(nextMillis, chain.keepMillis()) : nextMillis);
                 } else if (hasEnded(chain)) {
                     periods.put(chain.number(), rivals.stream().mapToLong(ChainFacts::keepMillis)
                             .reduce(Math.max(nextMillis, chain.keepMillis()), Math::max));
@@ -90,6 +94,13 @@ public final class Expiry {
             });
         }
         return periods;
+    }
+
+    /* A clone's backup can continue production's chain. Production's backup then begins a later one. */
+    private long liveLaterMillis() {
+        return inventory.ofCluster(own.end().getCluster()).stream()
+                .filter(chain -> chain.number() > own.number() && chain.mayHaveWriter(nowMillis))
+                .mapToLong(ChainFacts::keepMillis).max().orElse(0);
     }
 
     /* An unreadable chain may be the true successor. An unknown period may be longer than the default. */

@@ -84,7 +84,8 @@ public final class Lineage {
                         : candidates.stream().mapToLong(ChainFacts::keepMillis).max().orElseThrow();
     }
 
-    private boolean isReplaced(ChainFacts chain) {
+    /** Whether a member has kept running from {@code chain} into its successor. */
+    boolean isReplaced(ChainFacts chain) {
         return successor(chain.number())
                 .filter(next -> ancestry(next).getSameRunList().contains(chain.number()))
                 .isPresent();

@@ -83,6 +83,33 @@ class ChainExpiryTest {
     }
 
     @Test
+    void cloneShortensAQuietChainOnlyAfterAMissedHeartbeat() throws IOException {
+        first.keep(1_000);
+        first.heartbeatHours = 10;
+        first.run(1);
+        ModelChain clone = dest.beginAfter(first, Source.RESTARTED);
+        clone.keep(1);
+        clone.run(9);
+        assertThat(dest.chains).contains(first);
+        clone.run(1);
+        assertThat(dest.chains).containsExactly(clone);
+    }
+
+    @Test
+    void cloneThatContinuesAChainObeysTheLiveWriterOfALaterOne() throws IOException {
+        ModelChain production = dest.beginAfter(first, Source.RESTORED);
+        production.keep(1_000);
+        production.heartbeatHours = 10;
+        production.run(1);
+        BackupHeader oldest = first.snapshots.getFirst();
+        first.keep(1);
+        first.run(9);
+        assertThat(first.snapshots).contains(oldest);
+        first.run(1);
+        assertThat(first.snapshots).doesNotContain(oldest);
+    }
+
+    @Test
     void copyOfOldDisksObeysAPeriodThatProductionHasRaised() throws IOException {
         ModelChain production = dest.beginAfter(first, Source.RESTORED);
         production.keep(1_000);

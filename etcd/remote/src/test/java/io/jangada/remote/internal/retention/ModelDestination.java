@@ -34,6 +34,8 @@ final class ModelDestination {
         final BackupHeader.Builder end;
         final List<BackupHeader> snapshots = new ArrayList<>();
         boolean isUnreadable;
+        /** For how long its writer may be silent. */
+        long heartbeatHours;
 
         private ModelChain(Source source, BackupHeader.Builder end) {
             this.source = source;
@@ -57,6 +59,8 @@ final class ModelDestination {
             end.setNumber(end.getNumber() + 1).setTimeMillis(nowMillis)
                     .setRecordedMillis(end.getRecordedMillis() + HOUR_MILLIS);
             end.getRetentionBuilder().setSegment(end.getNumber());
+            end.getWriterBuilder().setNumber(end.getNumber())
+                    .setHeartbeatMillis(heartbeatHours * HOUR_MILLIS);
         }
 
         void snapshot() {

@@ -52,8 +52,12 @@ class RandomExpiryTest {
                         Source.RESTARTED);
                 default -> dest.nowMillis += HOUR_MILLIS;
             }
-            production.getLast().keep(1_000);
-            production.getLast().run(1);
+            ModelChain live = production.getLast();
+            if (live.heartbeatHours == 0 || random.nextBoolean()) {
+                live.heartbeatHours = 100;
+                live.keep(1_000);
+                live.run(1);
+            }
             copy.keep(1);
             copy.run(3);
             assertThat(dest.chains).as(dest::toString).containsAll(production);
@@ -157,7 +161,11 @@ class RandomExpiryTest {
             Map<Long, Long> cuts = new TreeMap<>();
             boolean mayRemove = !dest.damaged.containsAll(own.snapshots);
             for (ModelChain chain : line) {
-                long periodMillis = own.keepMillis();
+                long periodMillis = dest.chains.stream()
+                        .filter(other -> other.number() > own.number()
+                                && other.source != Source.OTHER_CLUSTER
+                                && seemsLive(other, clockMillis))
+                        .mapToLong(ModelChain::keepMillis).reduce(own.keepMillis(), Math::max);
                 for (int i = line.indexOf(chain); i < line.size() - 1; i++) {
                     List<ModelChain> drills = laterDrills(line, i);
                     for (ModelChain drill : drills) {
@@ -168,6 +176,9 @@ class RandomExpiryTest {
                                 clockMillis) > HOUR_MILLIS;
                         periodMillis = Math.max(periodMillis,
                                 isSilent ? line.get(i).keepMillis() : Long.MAX_VALUE);
+                    } else if (line.get(i + 1).source == Source.RESTARTED
+                            && seemsLive(line.get(i), clockMillis)) {
+                        periodMillis = Math.max(periodMillis, line.get(i).keepMillis());
                     }
                 }
                 for (BackupHeader snapshot : chain.snapshots) {
@@ -192,6 +203,11 @@ class RandomExpiryTest {
                     : dest.chains.stream().filter(other -> other.source != Source.OTHER_CLUSTER
                             && !line.contains(other) && other.number() > line.get(at).number())
                             .toList();
+        }
+
+        /* These writers promise no heartbeat, so only a clock that is behind takes them for live. */
+        private static boolean seemsLive(ModelChain chain, long clockMillis) {
+            return clockMillis < chain.end.getTimeMillis();
         }
 
         private static long ageMillis(BackupHeader moment, ModelChain own, long clockMillis) {
