@@ -141,8 +141,8 @@ final class RangeCache {
         long foundBytes = 0;
         boolean isFull = false;
         ByteString from = range.key();
-        CachedRange cached = use(state, from, options);
-        for (; cached != null; cached = use(state, from, options)) {
+        CachedRange cached = use(state, from, range.end(), options);
+        for (; cached != null; cached = use(state, from, range.end(), options)) {
             for (KeyValue next : cached.within(from, range.end())) {
                 if (isFull) {
                     return new RangePage(found, true);
@@ -163,9 +163,10 @@ final class RangeCache {
                 : null;
     }
 
-    /** The range that contains {@code key}, with its key-values at the revision of {@code options}. */
-    private @Nullable CachedRange use(Reads state, ByteString key, RangeOptions options) {
-        Hit hit = find(key, options);
+    /** The range that contains {@code key}, with its key-values at the revision of {@code options}. The list stops before {@code end}. */
+    private @Nullable CachedRange use(Reads state, ByteString key, ByteString end,
+            RangeOptions options) {
+        Hit hit = find(key, end, options);
         if (hit == null) {
             return null;
         }
@@ -178,15 +179,21 @@ final class RangeCache {
         return updated;
     }
 
-    private synchronized @Nullable Hit find(ByteString key, RangeOptions options) {
+    private synchronized @Nullable Hit find(ByteString key, ByteString end, RangeOptions options) {
         Slot slot = containing(key);
         if (slot == null || !slot.serves(options.revision())
                 || !slot.range.has(options.content())) {
             return null;
         }
+        List<ByteString> changed = slot.changes
+                .after(Math.min(options.revision(), slot.range.revision()));
+        long wantedKeys = Math.min(slot.range.within(key, end).size(),
+                options.limit() > 0 ? options.limit() : Long.MAX_VALUE);
+        if (changed.size() > wantedKeys) {
+            return null; // A narrow list must not pay for the changes of the whole range.
+        }
         byUse.put(slot.range.from(), slot); // Moves it to the end.
-        return new Hit(slot,
-                slot.changes.after(Math.min(options.revision(), slot.range.revision())));
+        return new Hit(slot, changed);
     }
 
     /* Another thread may have replaced or removed the slot since it was found. */

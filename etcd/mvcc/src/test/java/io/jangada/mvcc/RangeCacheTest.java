@@ -68,6 +68,20 @@ final class RangeCacheTest {
     }
 
     @Test
+    void narrowListDoesNotLookUpTheChangesAroundIt() {
+        putMany("m", 100);
+        assertThat(readsRows("m")).isTrue();
+        for (int i = 140; i < 150; i++) {
+            put(store, "m" + i, "new");
+        }
+        backend.gets = 0;
+
+        assertThat(values("m145")).containsExactly("new");
+
+        assertThat(backend.gets).isZero();
+    }
+
+    @Test
     void listAfterAWriteReadsOnlyTheChangedKey() {
         putMany("m", 100);
         assertThat(rowsRead("m")).isGreaterThanOrEqualTo(100);
