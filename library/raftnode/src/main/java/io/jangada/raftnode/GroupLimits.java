@@ -14,8 +14,8 @@ package io.jangada.raftnode;
  * @param applyBatchBytesMax the size of a batch for the state machine; a single entry may
  *     exceed it
  * @param logBytesMax the size of the committed log entries in memory; older ones stay only on the
- *     disk. After applying so much, the member makes a snapshot early, and then keeps at most half
- *     of this size. If the last snapshot file is large, the log first grows on the disk to a quarter
+ *     disk. After applying so much, the member makes a snapshot early, and the disk then keeps about half
+ *     of this size before it, or all of a size up to 3 MiB. If the last snapshot file is large, the log first grows on the disk to a quarter
  *     of that size, or of the group's share of {@link RaftHostBuilder#logDiskBytesMax} if that is less.
  *     If the groups of a host together would take more than
  *     an eighth of the heap, each gets less, according to how much it writes

@@ -106,8 +106,21 @@ final class LogBytesTest {
 
         Journal back = cluster.start(away, GroupStart.NEW).journal();
         cluster.await(() -> back.lines().size() == 200, "caught up");
-        writeLarge(cluster, 30);
+        trickle(cluster);
         assertThat(cluster.logBytes(leader)).isLessThan(TAIL_BYTES_MAX);
+
+        cluster.stop(away);
+        cluster.start(away, GroupStart.NEW);
+        trickle(cluster);
+        assertThat(cluster.logBytes(away)).isLessThan(TAIL_BYTES_MAX);
+    }
+
+    /* The group is never quiet, and fills no step of the eviction. */
+    private static void trickle(Cluster cluster) {
+        for (int second = 0; second < 5; second++) {
+            cluster.write(cluster.leader(), "small");
+            cluster.loops.runFor(Duration.ofSeconds(1));
+        }
     }
 
     @ParameterizedTest

@@ -73,14 +73,15 @@ public final class Compaction {
         long toMax = Math.min(at.index(), group.core().basicStatus().applied());
         durable = at;
         wanted = Math.min(toMax, Math.max(forced, Math.max(toMax - group.config().catchUpEntries(),
-                storage.indexBefore(catchUpBytes()))));
+                storage.indexBefore(catchUpBytes(), toMax))));
         appliedBytes = 0;
         compact(made);
     }
 
     /* The limit of the entries that stay behind a snapshot. A small log keeps a larger part of its size. */
     private long catchUpBytes() {
-        return Math.min(storage.bytesMax(), (storage.bytesMax() + LogMemory.GROUP_BYTES_MIN) / 2);
+        return Math.min(storage.bytesMax(),
+                (storage.bytesMax() + 3 * LogMemory.GROUP_BYTES_MIN) / 2);
     }
 
     /**

@@ -19,20 +19,26 @@ final class Eviction {
     private long stepIndex;
     private long bytesSinceStep;
 
-    Eviction(Group group, GroupStorage storage) {
+    Eviction(Group group, GroupStorage storage, long appliedIndex) {
         this.group = group;
         this.storage = storage;
+        stepIndex = appliedIndex;
     }
 
     /** Records that the state machine has applied another {@code bytes} of entries, up to {@code index}. */
     void applied(long index, long bytes) {
         bytesSinceStep += bytes;
         if (bytesSinceStep >= STEP_BYTES) {
-            storage.unloadTo(Math.min(stepIndex, leastMatch()));
+            evict();
             storage.pack(stepIndex);
             stepIndex = index;
             bytesSinceStep = 0;
         }
+    }
+
+    /** Evicts the full steps. Call it from time to time: a follower may have caught up, and a trickle of writes fills no step. */
+    void evict() {
+        storage.unloadTo(Math.min(stepIndex, leastMatch()));
     }
 
     /* A follower whose next entry is compacted needs a snapshot, and may be away for good. */

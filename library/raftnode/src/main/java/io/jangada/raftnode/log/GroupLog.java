@@ -159,6 +159,9 @@ public final class GroupLog implements GroupPart, WalClient {
             return true;
         }
         useCount = storage.useCount();
+        if (eviction != null) {
+            eviction.evict();
+        }
         scheduleTrim();
         // A group may fall asleep right after a member has caught up, before a tick removes the entries that were kept for it.
         compaction.maybeCompact();
@@ -358,7 +361,8 @@ public final class GroupLog implements GroupPart, WalClient {
             bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
         }
         if (eviction == null) {
-            eviction = new Eviction(group, storage);
+            eviction = new Eviction(group, storage,
+                    done.applies().get(0).entries().get(0).index() - 1);
         }
         eviction.applied(done.index(), bytes);
         return compaction.applied(bytes, stateBytes);

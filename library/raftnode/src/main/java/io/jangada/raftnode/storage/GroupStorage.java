@@ -60,7 +60,7 @@ public final class GroupStorage implements Storage {
         memory = new MemoryStorage(source, slabs);
         pages = new Pages(flow::mayRead);
         ownBytesMax = bytesMax;
-        sizes = new LogSizes(bytesMax);
+        sizes = new LogSizes(Math.min(bytesMax, hostMemory.bytesMax()));
         this.hostMemory = hostMemory;
         share = hostMemory.newShare(this::giveBack);
         this.flow = flow;
@@ -153,9 +153,9 @@ public final class GroupStorage implements Storage {
         return memory.firstIndex();
     }
 
-    /** An index after which the log has a little more than {@code bytes}, which is at most {@link #bytesMax}; 0 if it has less. */
-    public long indexBefore(long bytes) {
-        return sizes.indexBefore(bytes);
+    /** An index after which the log has a little more than {@code bytes} up to {@code lastIndex}. They are at most {@link #bytesMax}. */
+    public long indexBefore(long bytes, long lastIndex) {
+        return sizes.indexBefore(bytes, lastIndex);
     }
 
     /** The approximate size of the newest entries, which are in memory. */
@@ -342,6 +342,7 @@ public final class GroupStorage implements Storage {
         terms.headMap(index).clear();
         terms.put(index, term);
         confChanges.headSet(index, true).clear();
+        sizes.compact(index);
         firstIndex = index + 1;
         pages.dropTo(index);
     }

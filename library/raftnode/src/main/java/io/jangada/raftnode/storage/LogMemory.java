@@ -36,6 +36,10 @@ public final class LogMemory {
         this.bytesMax = bytesMax;
     }
 
+    long bytesMax() {
+        return bytesMax;
+    }
+
     /** Whether all logs together are too large. Any thread. */
     public boolean isFull() {
         return bytes.get() > bytesMax;
