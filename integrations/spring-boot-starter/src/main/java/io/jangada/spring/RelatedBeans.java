@@ -62,7 +62,7 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
                 try {
                     groups.remove(Long.valueOf(node.details().group()));
                 } catch (IllegalStateException hostClosed) {
-                    return List.of();
+                    groups.clear();
                 }
             }
         }
