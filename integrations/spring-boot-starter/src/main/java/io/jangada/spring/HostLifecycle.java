@@ -2,6 +2,7 @@
 package io.jangada.spring;
 
 import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -13,6 +14,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
@@ -23,7 +26,7 @@ final class HostLifecycle
         implements
             SmartLifecycle,
             SmartInitializingSingleton,
-            ApplicationListener<ContextRefreshedEvent> {
+            ApplicationListener<ApplicationContextEvent> {
     static final String NAME = "raftLifecycle";
 
     /** Below the web server (2,048 less than the default), and above Spring's executors (half of the default). */
@@ -50,7 +53,8 @@ final class HostLifecycle
 
     @Override
     public void afterSingletonsInstantiated() {
-        beans.orderAround(NAME);
+        beans.orderAfterNeeds(NAME);
+        beans.orderBeforeUsers(NAME, RaftHost.class);
         beans.runBeforeDestruction(this::shutDown); // If the start fails, Spring may destroy the beans without a stop.
     }
 
@@ -66,10 +70,22 @@ final class HostLifecycle
     }
 
     @Override
-    public void onApplicationEvent(ContextRefreshedEvent event) {
-        if (event.getApplicationContext().equals(context)) {
-            beans.orderAround(NAME); // Lazy beans with a life cycle exist only now.
+    public void onApplicationEvent(ApplicationContextEvent event) {
+        if (!event.getApplicationContext().equals(context)) {
+            return;
+        }
+        if (event instanceof ContextRefreshedEvent) {
             isRefreshed = true;
+        } else if (event instanceof ContextClosedEvent) {
+            orderLazyBeans();
+        }
+    }
+
+    /* A lazy bean keeps its phase if it may be the storage of a group. */
+    private void orderLazyBeans() {
+        beans.orderAfterNeeds(NAME);
+        if (beans.undeclaredGroups(host).isEmpty()) {
+            beans.orderBeforeUsers(NAME, RaftNode.class);
         }
     }
 

@@ -24,15 +24,17 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
     private static final String FIRST_STEP = "raftFirstDestructionStep";
 
     /**
-     * Makes the bean {@code lifecycle} start after the beans that the groups need, and before the member's users, whatever their phases.
-     * Spring itself orders two beans with life cycles only if one depends directly on the other.
+     * Makes the bean {@code lifecycle} start after the beans that the groups need, and stop before them, whatever their phases. Spring itself
+     * orders two beans with life cycles only if one depends directly on the other.
      */
-    void orderAround(String lifecycle) {
+    void orderAfterNeeds(String lifecycle) {
+        neededLifecycles().forEach(name -> factory.registerDependentBean(name, lifecycle));
+    }
+
+    /** Makes the bean {@code lifecycle} start before the other beans that depend on a bean of {@code used}, and stop after them. */
+    void orderBeforeUsers(String lifecycle, Class<?> used) {
         Set<String> needed = needed();
-        Set<String> users = dependents(RaftHost.class);
-        needed.stream().filter(this::hasLifecycle)
-                .forEach(name -> factory.registerDependentBean(name, lifecycle));
-        users.stream().filter(name -> hasLifecycle(name) && !needed.contains(name))
+        dependents(used).stream().filter(name -> hasLifecycle(name) && !needed.contains(name))
                 .forEach(name -> factory.registerDependentBean(lifecycle, name));
     }
 

@@ -506,6 +506,32 @@ class HostLifecycleTest {
         assertThat(results).containsExactly(2L);
     }
 
+    record LazyShard(RaftHost host, int phase) {
+        @Bean
+        Phased storage() {
+            return new Phased(phase);
+        }
+
+        @Bean
+        RaftNode<Long> node(Phased storage) throws IOException {
+            return host.start(secondGroup(host), new MemoryStateMachine<>(new Count()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, SmartLifecycle.DEFAULT_PHASE})
+    void theStorageOfALazyNodeStopsAfterTheMember(int phase) {
+        List<Boolean> stopped = new ArrayList<>();
+
+        member().withInitializer(context -> {
+            ((GenericApplicationContext) context).registerBean(LazyShard.class, phase);
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+        }).run(context -> context.getBean(Phased.class).atStop = new NodeUser(
+                context.getBean(RaftNode.class), stopped)::close);
+
+        assertThat(stopped).containsExactly(true);
+    }
+
     static final class LateConsumer extends Phased {
         final Sender sender;
 
