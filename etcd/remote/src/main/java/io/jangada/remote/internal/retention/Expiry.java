@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * <li>The writer prunes its own chain, and the chains that it succeeds by the {@link Lineage}.
  * <li>A restored source may be a drill's copy. So without proof of the same source, an earlier chain keeps at least its own period.
  * <li>The writer itself may back up a copy. So an earlier chain with {@linkplain Lineage#rivals rivals} keeps their periods too.
- *     No chain gets less than the period of another live writer that may have promised it.
+ * <li>A chain keeps at least the period of each other live writer, unless that writer's chain is older.
  * <li>A moment is old only if both clocks say so: the wall clock, and the time for which the backup has recorded since.
  * <li>Files go only if an intact snapshot takes their place.
  * </ul>
@@ -75,31 +75,31 @@ public final class Expiry {
     /** The retention period of each chain that the writer may prune now. */
     public Map<Long, Long> periodsMillis(long keepMillis) {
         Map<Long, Long> periods = new TreeMap<>(
-                Map.of(own.number(), Math.max(keepMillis, liveLaterMillis())));
+                Map.of(own.number(), Math.max(keepMillis, livePeriodMillis(own))));
         for (ChainFacts chain : inventory.ofCluster(own.end().getCluster()).reversed()) {
             lineage.successor(chain.number()).ifPresent(next -> {
                 Long nextMillis = periods.get(next.number());
                 if (nextMillis == null) {
                     return;
                 }
+                long leastMillis = Math.max(nextMillis, livePeriodMillis(chain));
                 List<ChainFacts> rivals = lineage.rivals(chain);
                 if (rivals.isEmpty() && Lineage.hasSameSource(chain, next)) {
-                    boolean mayGoOn = chain.mayHaveWriter(nowMillis) && !lineage.isReplaced(chain);
-                    periods.put(chain.number(),
-                            mayGoOn ? Math.max(nextMillis, chain.keepMillis()) : nextMillis);
+                    periods.put(chain.number(), leastMillis);
                 } else if (hasEnded(chain)) {
                     periods.put(chain.number(), rivals.stream().mapToLong(ChainFacts::keepMillis)
-                            .reduce(Math.max(nextMillis, chain.keepMillis()), Math::max));
+                            .reduce(Math.max(leastMillis, chain.keepMillis()), Math::max));
                 }
             });
         }
         return periods;
     }
 
-    /* A clone's backup can continue production's chain. Production's backup then begins a later one. */
-    private long liveLaterMillis() {
+    /* The longest period of the other live writers of this chain or a later one. A clone can continue production's chain, or succeed it. */
+    private long livePeriodMillis(ChainFacts chain) {
         return inventory.ofCluster(own.end().getCluster()).stream()
-                .filter(chain -> chain.number() > own.number() && chain.mayHaveWriter(nowMillis))
+                .filter(other -> other.number() >= chain.number() && other.number() != own.number()
+                        && other.mayHaveWriter(nowMillis) && !lineage.isReplaced(other))
                 .mapToLong(ChainFacts::keepMillis).max().orElse(0);
     }
 

@@ -110,6 +110,20 @@ class ChainExpiryTest {
     }
 
     @Test
+    void cloneThatContinuedAChainAndMetAGapStillObeysTheLiveWriter() throws IOException {
+        ModelChain production = dest.beginAfter(first, Source.RESTORED);
+        production.keep(1_000);
+        production.heartbeatHours = 10;
+        production.run(1);
+        ModelChain afterGap = dest.beginAfter(first, Source.RUNNING);
+        afterGap.keep(1);
+        production.run(1);
+        List<BackupHeader> snapshots = List.copyOf(first.snapshots);
+        afterGap.run(9);
+        assertThat(first.snapshots).isEqualTo(snapshots);
+    }
+
+    @Test
     void copyOfOldDisksObeysAPeriodThatProductionHasRaised() throws IOException {
         ModelChain production = dest.beginAfter(first, Source.RESTORED);
         production.keep(1_000);

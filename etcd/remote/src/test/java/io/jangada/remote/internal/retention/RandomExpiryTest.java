@@ -45,11 +45,15 @@ class RandomExpiryTest {
                 Source.ELSEWHERE);
         for (int step = 0; step < 12; step++) {
             Source source = sources.get(random.nextInt(sources.size()));
-            switch (random.nextInt(4)) {
+            switch (random.nextInt(5)) {
                 case 0 -> production.add(dest.beginAfter(production.getLast(), source));
                 case 1 -> copy = dest.beginAfter(copy, source);
                 case 2 -> copy = dest.beginAfter(production.get(random.nextInt(production.size())),
                         Source.RESTARTED);
+                case 3 -> { // The copy continues production's chain, so production begins another.
+                    copy = production.getLast();
+                    production.add(dest.beginAfter(copy, Source.RESTORED));
+                }
                 default -> dest.nowMillis += HOUR_MILLIS;
             }
             ModelChain live = production.getLast();
@@ -162,8 +166,8 @@ class RandomExpiryTest {
             boolean mayRemove = !dest.damaged.containsAll(own.snapshots);
             for (ModelChain chain : line) {
                 long periodMillis = dest.chains.stream()
-                        .filter(other -> other.number() > own.number()
-                                && other.source != Source.OTHER_CLUSTER
+                        .filter(other -> other.number() >= chain.number() && !other.equals(own)
+                                && other.end.getCluster() == own.end.getCluster()
                                 && seemsLive(other, clockMillis))
                         .mapToLong(ModelChain::keepMillis).reduce(own.keepMillis(), Math::max);
                 for (int i = line.indexOf(chain); i < line.size() - 1; i++) {
@@ -176,9 +180,6 @@ class RandomExpiryTest {
                                 clockMillis) > HOUR_MILLIS;
                         periodMillis = Math.max(periodMillis,
                                 isSilent ? line.get(i).keepMillis() : Long.MAX_VALUE);
-                    } else if (line.get(i + 1).source == Source.RESTARTED
-                            && seemsLive(line.get(i), clockMillis)) {
-                        periodMillis = Math.max(periodMillis, line.get(i).keepMillis());
                     }
                 }
                 for (BackupHeader snapshot : chain.snapshots) {
@@ -206,8 +207,11 @@ class RandomExpiryTest {
         }
 
         /* These writers promise no heartbeat, so only a clock that is behind takes them for live. */
-        private static boolean seemsLive(ModelChain chain, long clockMillis) {
-            return clockMillis < chain.end.getTimeMillis();
+        private boolean seemsLive(ModelChain chain, long clockMillis) {
+            int next = production.indexOf(chain) + 1;
+            boolean isReplaced = next > 0 && next < production.size()
+                    && production.get(next).source == Source.RUNNING;
+            return clockMillis < chain.end.getTimeMillis() && !isReplaced;
         }
 
         private static long ageMillis(BackupHeader moment, ModelChain own, long clockMillis) {
