@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  * {@code toString} alone is not enough: for bytes, it has only their number.
  */
 final class ResultText {
-    /** {@link Object#toString} ends so. A short number counts only after a name with a capital, so "key@7" keeps its number. */
-    private static final Pattern IDENTITY_HASH = Pattern
-            .compile("@\\p{XDigit}{6,}|(?<=\\p{Lu}[\\w$/;]{0,80})@\\p{XDigit}+");
+    private static final Pattern IDENTITY_HASH = Pattern.compile("@\\p{XDigit}+");
     /** A result may be a graph, with very many paths. */
     private static final int PARTS_MAX = 100_000;
     private static final int DEPTH_MAX = 32;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Bytes;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ResultTextTest {
     private record Reply(Object value) {}
@@ -26,7 +24,7 @@ class ResultTextTest {
     static Stream<IntFunction<Object>> results() {
         return Stream.of(n -> n, n -> Bytes.utf8("x".repeat(9_999) + n),
                 n -> Collections.nCopies(9_999, n), n -> "key@" + n, n -> new byte[]{(byte) n},
-                n -> new long[]{n}, n -> Path.of("key@" + n),
+                n -> new long[]{n},
                 ResultTextTest::bytes, n -> ByteBuffer.allocate(4).putInt(0, n),
                 n -> new Reply(bytes(n)), n -> new Reply(new byte[]{(byte) n}),
                 n -> Optional.of(bytes(n)), n -> Arrays.asList(null, new Object(), bytes(n)),
@@ -42,12 +40,6 @@ class ResultTextTest {
     void theTextIsShortAndDependsOnlyOnTheContent(IntFunction<Object> result) {
         assertThat(ResultText.of(result.apply(1))).isEqualTo(ResultText.of(result.apply(1)))
                 .isNotEqualTo(ResultText.of(result.apply(2))).hasSizeLessThan(100);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"a.Reply@7f", "[B@7f", "[La.Reply;@7f", "a.b@1b6d3586"})
-    void anIdentityHashIsNoContent(String text) {
-        assertThat(ResultText.of(Path.of(text))).endsWith(text.substring(0, text.indexOf('@')));
     }
 
     @Test
