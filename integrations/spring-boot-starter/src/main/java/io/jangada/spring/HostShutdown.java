@@ -7,9 +7,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.DisposableBean;
 
@@ -55,17 +53,14 @@ final class HostShutdown implements DisposableBean {
         }
     }
 
+    /* Unlike get, join ignores an interrupt and keeps its flag. A bean's stop may interrupt the very thread that closes the context. */
     private static boolean isDoneAfterAStep(CompletableFuture<Void> closed) {
-        try {
-            closed.get(STEP.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException slow) {
-            return false;
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException failed) {
-            LOGGER.log(Level.WARNING, "the host has failed to close", failed);
-        }
-        return true;
+        return closed.handle((ignored, failed) -> {
+            if (failed != null) {
+                LOGGER.log(Level.WARNING, "the host has failed to close", failed);
+            }
+            return true;
+        }).completeOnTimeout(false, STEP.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
     /* System.exit waits for Spring's shutdown hook. So an observer or a state machine that has called it never returns. */

@@ -177,8 +177,9 @@ class HostLifecycleTest {
         }
     }
 
-    @Test
-    void theStatesBeanStaysOpenDuringASave() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theStatesBeanStaysOpenDuringASave(boolean isInterrupted) {
         SlowDatabase database = new SlowDatabase();
 
         member().withBean(SlowDatabase.class, () -> database)
@@ -187,8 +188,12 @@ class HostLifecycleTest {
                     propose(node);
                     var unusedSave = node.takeSnapshot();
                     database.saving.await();
+                    if (isInterrupted) {
+                        Thread.currentThread().interrupt();
+                    }
                 });
 
+        assertThat(Thread.interrupted()).isEqualTo(isInterrupted);
         assertThat(database.closed.getCount()).isZero();
         assertThat(database.hasSavedWhileOpen).isTrue();
     }
