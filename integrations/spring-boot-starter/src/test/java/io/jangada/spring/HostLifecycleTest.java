@@ -181,16 +181,17 @@ class HostLifecycleTest {
     @ValueSource(booleans = {false, true})
     void theStatesBeanStaysOpenDuringASave(boolean isInterrupted) {
         SlowDatabase database = new SlowDatabase();
+        Phased consumer = new Phased(SmartLifecycle.DEFAULT_PHASE);
+        if (isInterrupted) {
+            consumer.atStop = () -> Thread.currentThread().interrupt();
+        }
 
-        member().withBean(SlowDatabase.class, () -> database)
+        member().withBean(SlowDatabase.class, () -> database).withBean(Phased.class, () -> consumer)
                 .withUserConfiguration(SlowApplication.class).run(context -> {
                     RaftNode<?> node = context.getBean(RaftNode.class);
                     propose(node);
                     var unusedSave = node.takeSnapshot();
                     database.saving.await();
-                    if (isInterrupted) {
-                        Thread.currentThread().interrupt();
-                    }
                 });
 
         assertThat(Thread.interrupted()).isEqualTo(isInterrupted);
