@@ -68,6 +68,7 @@ final class Retention {
     /** Finds the expired files, and proposes the new starts. {@code last} is a recent segment of this command's chain. */
     void plan(BackupHeader last) throws IOException {
         expired.clear();
+        long listedMillis = job.nowMillis(); // After a slow listing, a live writer would look overdue.
         Map<Long, Chain> listed = new TreeMap<>();
         job.files().chains().forEach(chain -> listed.put(chain.number(), chain));
         Inventory inventory = Inventory.read(List.copyOf(listed.values()));
@@ -82,7 +83,7 @@ final class Retention {
         if (keepMillis == 0) {
             job.say("keeping all old files until you set a retention period: restart this command with --keep");
         }
-        Expiry expiry = new Expiry(inventory, own, job.nowMillis());
+        Expiry expiry = new Expiry(inventory, own, listedMillis);
         cuts = keepMillis == 0
                 ? Map.of()
                 : expiry.cuts(keepMillis,
