@@ -97,10 +97,7 @@ class ChainExpiryTest {
 
     @Test
     void cloneThatContinuesAChainObeysTheLiveWriterOfALaterOne() throws IOException {
-        ModelChain production = dest.beginAfter(first, Source.RESTORED);
-        production.keep(1_000);
-        production.heartbeatHours = 10;
-        production.run(1);
+        var ignored = beginLiveProduction();
         BackupHeader oldest = first.snapshots.getFirst();
         first.keep(1);
         first.run(9);
@@ -111,16 +108,21 @@ class ChainExpiryTest {
 
     @Test
     void cloneThatContinuedAChainAndMetAGapStillObeysTheLiveWriter() throws IOException {
-        ModelChain production = dest.beginAfter(first, Source.RESTORED);
-        production.keep(1_000);
-        production.heartbeatHours = 10;
-        production.run(1);
+        ModelChain production = beginLiveProduction();
         ModelChain afterGap = dest.beginAfter(first, Source.RUNNING);
         afterGap.keep(1);
         production.run(1);
         List<BackupHeader> snapshots = List.copyOf(first.snapshots);
         afterGap.run(9);
         assertThat(first.snapshots).isEqualTo(snapshots);
+    }
+
+    private ModelChain beginLiveProduction() throws IOException {
+        ModelChain production = dest.beginAfter(first, Source.RESTORED);
+        production.keep(1_000);
+        production.heartbeatHours = 10;
+        production.run(1);
+        return production;
     }
 
     @Test
