@@ -10,15 +10,18 @@ import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.FileName.Kind;
 import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.destination.DirectoryDestination;
 import io.jangada.remote.internal.reader.Progress;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,10 +90,36 @@ class BackupRetentionTest {
         assertThat(unpacked).exists();
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, 1", "12, 5"})
+    void obeysAnotherWriterThatWasLiveWhenTheListingBegan(long listingDay, long firstKept)
+            throws IOException {
+        chain(1, OWN, 1, 10, Set.of(1L, 3L, 5L, 8L));
+        BackupHeader.Builder live = BackupHeader.newBuilder().setChain(2).setCluster(OWN);
+        live.getWriterBuilder().setNumber(10).setHeartbeatMillis(DAY_MILLIS);
+        live.getRetentionBuilder().setSegment(10).setKeepMillis(30 * DAY_MILLIS);
+        chain(live, 10, 10, Set.of(10L));
+        AtomicLong today = new AtomicLong(listingDay);
+        Destination directory = new DirectoryDestination(folder);
+        Destination slow = (Destination) Proxy.newProxyInstance(Destination.class.getClassLoader(),
+                new Class<?>[]{Destination.class}, (proxy, method, arguments) -> {
+                    today.set(12);
+                    return method.invoke(directory, arguments);
+                });
+
+        retain(new ChainFiles(slow, new Progress(System.out::println)), 1, today::get);
+
+        assertThat(files.chain(1, 0).numbers(Kind.SEGMENT)).startsWith(firstKept);
+    }
+
     private void chain(long number, long cluster, long firstDay, long lastDay,
             Set<Long> snapshotDays) throws IOException {
-        BackupHeader.Builder header = BackupHeader.newBuilder().setChain(number)
-                .setCluster(cluster);
+        chain(BackupHeader.newBuilder().setChain(number).setCluster(cluster), firstDay, lastDay,
+                snapshotDays);
+    }
+
+    private void chain(BackupHeader.Builder header, long firstDay, long lastDay,
+            Set<Long> snapshotDays) throws IOException {
         for (long day = firstDay; day <= lastDay; day++) {
             header.setNumber(day).setRevision(1).setTimeMillis(day * DAY_MILLIS)
                     .setRecordedMillis(day * DAY_MILLIS);
@@ -111,11 +140,15 @@ class BackupRetentionTest {
     }
 
     private void retain(long today) throws IOException {
+        retain(files, files.chains().getLast().number(), () -> today);
+    }
+
+    private void retain(ChainFiles listed, long chain, LongSupplier today) throws IOException {
         BackupSettings settings = new BackupSettings(Duration.ofSeconds(10), Duration.ofDays(1),
                 Duration.ofDays(3), folder,
-                InstantSource.fixed(Instant.ofEpochMilli(today * DAY_MILLIS)));
-        Retention retention = new Retention(new Job(files, settings, new BackupStatus()));
-        retention.plan(files.chains().getLast().last().orElseThrow().header());
+                () -> Instant.ofEpochMilli(today.getAsLong() * DAY_MILLIS));
+        Retention retention = new Retention(new Job(listed, settings, new BackupStatus()));
+        retention.plan(files.chain(chain, 0).last().orElseThrow().header());
         retention.delete();
     }
 }
