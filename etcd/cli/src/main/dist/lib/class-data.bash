@@ -22,6 +22,8 @@ use_class_data() {
 # Creates all class data. It shows only the steps, unless it fails: the JVMs warn about hundreds of classes that they leave out.
 train() {
   local line log="" done="train: done" is_done=false
+  # A run that only prints the help must not replace the class data.
+  if [[ " $* " == *" --help "* || " $* " == *" -h "* ]]; then run io.jangada.cli.Main help train; fi
   exec 3< <(record_class_data server io.jangada.cli.Main "$@" 2>&1 && echo "$done")
   trap 'kill $! 2>/dev/null' EXIT # A signal for this shell ends the training, too.
   while IFS= read -r line <&3; do

@@ -20,10 +20,10 @@ import picocli.CommandLine.Option;
  * Runs members in this process, so that the JVM can record the classes that they load and the methods that they use most. Their clients
  * run in other processes, {@link TrainLoad} and {@link TrainClientCommand}: each start of a member loads all recorded classes.
  */
-@Command(name = "train", hidden = true)
+@Command(name = "train", hidden = true, description = "Creates the AOT caches, which speed up later starts.")
 final class TrainCommand implements Callable<Integer> {
     /** A number, not a time: so the recorded methods hardly depend on the speed of the building machine. */
-    @Option(names = "--puts", defaultValue = "15000")
+    @Option(names = "--puts", defaultValue = "15000", description = "The number of puts in the training load.")
     private int puts;
 
     private final List<EtcdServer> servers = new ArrayList<>();

@@ -102,6 +102,18 @@ class LauncherClassDataTest {
                 .contains("train: failed", "a warning", "could not create the AOT cache");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-h", "--help"})
+    void helpForTrainingLeavesTheEarlierFile(String flag) throws IOException {
+        launcher.train();
+        String earlier = Files.readString(launcher.file("lib/server-25.aot"));
+
+        assertThat(launcher.run("jangada", "train", flag).output().lines()).endsWith("help",
+                "train");
+
+        assertThat(launcher.file("lib/server-25.aot")).hasContent(earlier);
+    }
+
     @Test
     void machineCodeIsNeitherRecordedNorUsed() throws IOException {
         List<String> none = List.of("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
