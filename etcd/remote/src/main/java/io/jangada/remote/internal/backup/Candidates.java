@@ -85,10 +85,10 @@ record Candidates(List<Chain> chains, Side source) {
                 .isPresent();
     }
 
-    /* A successor without a common run may be a clone's. Returning from it must not hide a rollback behind a gap. */
+    /* A compacted end proves no content, and its gap would hide a rollback. Only a divergence shows that a successor is a clone's. */
     private boolean mayReturnTo(Chain chain, Doubt doubt) throws IOException {
-        return !hasSuccessor(chain, Kinship::isSameSource)
-                || (doubt.isDivergence() && source.compactRevision() <= end(chain).getRevision());
+        return source.compactRevision() <= end(chain).getRevision()
+                && (doubt.isDivergence() || !hasSuccessor(chain, Kinship::isSameSource));
     }
 
     /* A common run proves the successor, so retention would treat both chains as one. */
