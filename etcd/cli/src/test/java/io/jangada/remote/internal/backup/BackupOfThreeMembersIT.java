@@ -4,6 +4,8 @@ package io.jangada.remote.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.jangada.api.etcd.CompactionRequest;
+import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.internal.BackupHeader;
@@ -99,6 +101,38 @@ class BackupOfThreeMembersIT {
                     .containsOnlyKeys("before", "discarded");
             assertThat(site.restore(new Moment.Latest(), chain).state().keys())
                     .containsOnlyKeys("before", "kept");
+        } finally {
+            servers.values().forEach(EtcdServer::close);
+        }
+    }
+
+    @Test
+    void leaderSendsTheSnapshotThatItCannotConfirm(@TempDir Path folder) throws Exception {
+        List<MemberUrls> all = List.of(MemberUrls.free("a"), MemberUrls.free("b"),
+                MemberUrls.free("c"));
+        List<String> endpoints = all.stream().map(MemberUrls::endpoint).toList();
+        try (EtcdClient client = new EtcdClient(endpoints, 60_000);
+                BackupSite site = new BackupSite(folder)) {
+            for (MemberUrls member : all) {
+                start(member, all, folder);
+            }
+            put(client, site, "kept");
+            Side cluster = put(client, site, "lock");
+            var keys = KVGrpc.newBlockingStub(cluster.channel());
+            long revision = keys
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("lock")).build())
+                    .getHeader().getRevision();
+            keys.compact(
+                    CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+
+            site.start(endpoints, Fault.NONE);
+
+            site.awaitLine("saved a snapshot");
+            assertThat(site.linesWith("cannot compare another member's snapshot")).isOne();
+            assertThat(site.linesWith("take a snapshot")).as("%s", site).isZero();
+            assertThat(site.settle(cluster, site::running).getChain()).isOne();
+            assertThat(site.latest().keys()).containsOnlyKeys("kept");
         } finally {
             servers.values().forEach(EtcdServer::close);
         }

@@ -323,22 +323,28 @@ class RollbacksIT extends BackupScenario {
     }
 
     /* The source fits chain 1, whose end it has compacted. But chain 2 is its past. */
-    @Test
-    void secondRollbackIsRecordedAgainstTheSecondChain() throws IOException {
-        ModelledSource.Disk first = source.copyDisk();
-        source.put("undone");
-        backUp();
-        source.startOn(first);
-        backUp();
-        putMany(9);
-        backUp();
-        source.compact(source.state().revision());
-        ModelledSource.Disk second = source.copyDisk();
-        putMany(5);
-        assertThat(backUp().getChain()).isEqualTo(2);
-        source.startOn(second);
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 0", "true, 9"})
+    void secondRollbackIsRecordedAgainstTheSecondChain(boolean hasSameRun, int laterPuts)
+            throws Exception {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            Callable<BackupHeader> backUp = () -> hasSameRun ? backUp(route) : backUp();
+            ModelledSource.Disk first = source.copyDisk();
+            source.put("undone");
+            backUp.call();
+            source.startOn(first);
+            backUp.call();
+            putMany(9);
+            backUp.call();
+            source.compact(source.state().revision());
+            ModelledSource.Disk second = source.copyDisk();
+            putMany(5);
+            assertThat(backUp.call().getChain()).isEqualTo(2);
+            source.startOn(second);
+            IntStream.range(0, laterPuts).forEach(i -> source.put("later"));
 
-        assertThat(backUp().getDivergedChain()).isEqualTo(2);
+            assertThat(backUp.call().getDivergedChain()).isEqualTo(2);
+        }
     }
 
     /* Production's term and index also fit the drill's chain. After its restart, production looks like a copy of old disks. */
@@ -460,7 +466,7 @@ class RollbacksIT extends BackupScenario {
             source.restart();
             lost.end(new Connection(site.job(), member.side(), watched));
 
-            assertThat(lost.provedRevision(snapshot.content())).isEqualTo(revision);
+            assertThat(lost.provedRevision(snapshot)).hasValue(revision);
         }
     }
 
@@ -473,11 +479,34 @@ class RollbacksIT extends BackupScenario {
             twin.put("second half", "");
             try (Download snapshot = Download.of(twin.side(), folder, site.files.progress())) {
                 assertThatThrownBy(() -> new Connection(site.job(), member.side(), watched)
-                        .provedRevision(snapshot.content()))
+                        .provedRevision(snapshot))
                         .hasMessageContaining("revision 2 the source does not have");
                 assertThatThrownBy(() -> new Connection(site.job(), twin.side(), watched)
-                        .provedRevision(snapshot.content()))
+                        .provedRevision(snapshot))
                         .hasMessageContaining("no longer has the events up to revision 2");
+            }
+        }
+    }
+
+    /* Both end with a deletion, and the twin has compacted it. Both have the same member ID and leader. */
+    @Test
+    void snapshotThatCannotBeComparedMustComeFromTheSourceItself() throws IOException {
+        ModelledSource.Disk shared = source.copyDisk();
+        try (OneMember twin = member.twin(shared.directory())) {
+            for (ModelledSource half : List.of(source, source.ofTwin(twin, shared))) {
+                half.put(half.equals(source) ? "first half" : "second half");
+                half.put("lock");
+                half.compact(half.txn(List.of("lock"), List.of(), 0).revision());
+            }
+            long revision = source.state().revision();
+            Connection connection = new Connection(site.job(), member.side(),
+                    Tail.unknownAt(revision));
+            try (Download foreign = Download.of(twin.side(), folder, site.files.progress());
+                    Download own = connection.download()) {
+                assertThat(connection.provedRevision(foreign)).isEmpty();
+                assertThatThrownBy(() -> connection.provedRevision(foreign))
+                        .hasMessageContaining("cannot confirm revision 4");
+                assertThat(connection.provedRevision(own)).hasValue(revision);
             }
         }
     }

@@ -8,10 +8,10 @@ import io.jangada.remote.internal.reader.Download;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.SnapshotSource;
 import io.jangada.remote.internal.reader.Tail;
-import io.jangada.server.backup.internal.SnapshotContent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -94,11 +94,12 @@ final class Connection {
     }
 
     /**
-     * The revision of {@code snapshot}. Throws unless the snapshot has the history of the watch.
+     * The revision of {@code snapshot}. Throws unless the snapshot has the history of the watch. Empty if the source cannot show that for
+     * another member's snapshot; the next download then asks the source itself.
      *
      * <p>This waits until the watch has that revision. The short comparison after a reconnection then covers the snapshot too.
      */
-    long provedRevision(SnapshotContent snapshot) {
+    OptionalLong provedRevision(Download snapshot) {
         try {
             return prove(snapshot);
         } catch (StatusRuntimeException failed) {
@@ -113,10 +114,21 @@ final class Connection {
         }
     }
 
-    private long prove(SnapshotContent snapshot) {
-        long revision = snapshot.revision();
-        if (Tail.unknownAt(revision).plus(snapshot.events(revision))
-                .compareWith(side) == Tail.Match.DIFFERENT) {
+    private OptionalLong prove(Download snapshot) {
+        long revision = snapshot.content().revision();
+        Tail.Match match = Tail.unknownAt(revision).plus(snapshot.content().events(revision))
+                .compareWith(side);
+        if (match == Tail.Match.UNKNOWN && !snapshot.isFrom(side)) {
+            if (!mayAskOtherMembers) {
+                throw Calls.notYet(
+                        "the member that sends the changes sent no snapshot, and cannot confirm revision "
+                                + revision
+                                + " of another member's");
+            }
+            mayAskOtherMembers = false;
+            return OptionalLong.empty();
+        }
+        if (match == Tail.Match.DIFFERENT) {
             mayAskOtherMembers = false;
             throw Calls.notYet("the member sent a snapshot whose revision " + revision
                     + " the source does not have. Check that all endpoints belong to one cluster");
@@ -126,6 +138,6 @@ final class Connection {
                     "the watch of the source has not reached the snapshot's revision " + revision);
         }
         continuity.confirmTail(side);
-        return revision;
+        return OptionalLong.of(revision);
     }
 }

@@ -17,11 +17,13 @@ import java.nio.file.Path;
 
 /** A snapshot of a cluster, in a file without a name. */
 public final class Download implements AutoCloseable {
+    private final Side sender;
     private final FileChannel file;
     private final SnapshotContent content;
     private final ByteString digest;
 
-    private Download(FileChannel file, ByteString digest) throws IOException {
+    private Download(Side sender, FileChannel file, ByteString digest) throws IOException {
+        this.sender = sender.fork();
         this.digest = digest;
         this.file = file;
         content = new SnapshotContent(file, file.size());
@@ -33,7 +35,7 @@ public final class Download implements AutoCloseable {
         try {
             FileChannel file = TempFiles.nameless(directory);
             try {
-                return new Download(file, fetch(side, file, progress));
+                return new Download(side, file, fetch(side, file, progress));
             } catch (IOException | RuntimeException failed) {
                 file.close();
                 throw failed;
@@ -52,6 +54,11 @@ public final class Download implements AutoCloseable {
                                 .sometimes(() -> "reading a snapshot of the " + side.name() + ": "
                                         + GoText.size(allBytes - receivedBytes) + " left"))
                 .sha256();
+    }
+
+    /** Whether the member of {@code side} has sent it, since the last reconnection. */
+    public boolean isFrom(Side side) {
+        return sender.isSameAs(side);
     }
 
     public SnapshotContent content() {

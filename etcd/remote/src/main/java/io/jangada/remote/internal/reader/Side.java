@@ -279,6 +279,16 @@ public final class Side {
         return there;
     }
 
+    /** Where the calls go. */
+    String endpoint() {
+        return member().endpoint();
+    }
+
+    /** Whether both call the same member, and no reconnection lies between them. */
+    boolean isSameAs(Side other) {
+        return connectionRun == other.connectionRun && endpoint().equals(other.endpoint());
+    }
+
     private Login member() {
         return Objects.requireNonNull(member,
                 "internal error: not connected to a member: call connect() first");

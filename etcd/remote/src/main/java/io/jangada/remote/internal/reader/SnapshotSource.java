@@ -70,8 +70,7 @@ public final class SnapshotSource {
 
     /** The same, but stays at the member of {@code side} if that is fit. Each member of etcd 3.4 has its own password hashes. */
     public static Side preferringSame(Side side) {
-        long id = side.status().getHeader().getMemberId();
-        return choose(side, member -> member.status().getHeader().getMemberId() == id);
+        return choose(side, member -> member.endpoint().equals(side.endpoint())); // A copy of its disk has the same ID.
     }
 
     private static Side choose(Side side, Predicate<Checked> preferred) {

@@ -68,6 +68,21 @@ class SnapshotSourceTest {
     }
 
     @Test
+    void sameMemberIsNotItsCopyAtAnotherEndpoint() throws IOException {
+        try (ScriptedMember copy = new ScriptedMember(1);
+                EtcdClient both = new EtcdClient(List.of(copy.endpoint(), leader.endpoint()),
+                        60_000)) {
+            Side twins = new Side("source", both, System::nanoTime);
+            twins.connect();
+
+            for (String endpoint : both.endpoints()) {
+                assertThat(SnapshotSource.preferringSame(twins.at(endpoint)).endpoint())
+                        .isEqualTo(endpoint);
+            }
+        }
+    }
+
+    @Test
     void refusalOfTheUserIsNoFaultOfTheMember() {
         leader.read = Status.PERMISSION_DENIED;
         assertThatThrownBy(() -> SnapshotSource.first(client, warning -> {}))
