@@ -257,6 +257,30 @@ class LateSaveTest {
     }
 
     @Test
+    void saveIsReportedOnceItHasTakenTenMinutes() throws IOException {
+        try (var group = new DirectoryGroup(home, 1, MemoryDisk::new)) {
+            Peer only = group.leader();
+            group.write("a");
+            List<String> problems = new ArrayList<>();
+            only.state.afterSave = ignored -> {
+                for (int seconds : List.of(590, 12)) {
+                    group.pass(seconds);
+                    problems.add(only.problems(GroupProblem.SAVE_FAILED));
+                }
+            };
+
+            var saved = only.node().takeSnapshot();
+            group.pass(1);
+
+            assertThat(problems).hasSize(2).startsWith("").last().asString()
+                    .contains("not completed after 10 minutes");
+            group.result(saved);
+            group.pass(2);
+            assertThat(only.problems(GroupProblem.SAVE_FAILED)).isEmpty();
+        }
+    }
+
+    @Test
     void asynchronousSaveThatHangsOrFailsIsReported() throws IOException {
         try (var group = new DirectoryGroup(home, 1, MemoryDisk::new)) {
             Peer only = group.leader();

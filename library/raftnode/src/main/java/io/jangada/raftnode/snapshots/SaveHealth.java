@@ -44,7 +44,7 @@ final class SaveHealth {
     private long inspectedNanos;
     private long seenIndex;
     private long activeNanos;
-    private Optional<SaveCall> unfinished = Optional.empty();
+    private Optional<Path> unfinished = Optional.empty();
     private long unfinishedNanos;
     /** These five are written by the watch, and read by any thread. */
     private volatile @Nullable String flaw;
@@ -86,9 +86,9 @@ final class SaveHealth {
     }
 
     private void checkUnfinished(long nowNanos) {
-        Optional<SaveCall> call = working.unfinishedCall();
-        if (call.isEmpty() || !call.equals(unfinished)) {
-            unfinished = call;
+        Optional<Path> save = working.unfinishedSave();
+        if (save.isEmpty() || !save.equals(unfinished)) {
+            unfinished = save;
             unfinishedNanos = nowNanos;
         }
         hangs = nowNanos - unfinishedNanos > UNFINISHED_MAX.toNanos();
@@ -205,7 +205,7 @@ final class SaveHealth {
         Optional.ofNullable(flaw).ifPresent(saveFailed);
         if (hangs) {
             saveFailed.accept(
-                    "the log cannot be compacted, because the future returned by saveAsync has not completed after "
+                    "the log cannot be compacted, because DirectoryState.save, or the future of saveAsync, has not completed after "
                             + UNFINISHED_MAX.toMinutes() + " minutes");
         }
         Optional.ofNullable(shortage).ifPresent(

@@ -37,6 +37,8 @@ public final class WorkingState<R> {
     private Set<String> blankNames = Set.of();
     /** Written by the state machine's thread, read by any thread. */
     private volatile @Nullable SaveCall lastCall;
+    /** The directory of a call of {@code save} that has not returned. Written by the state machine's thread, read by any thread. */
+    private volatile @Nullable Path saving;
 
     public WorkingState(DirectoryState<R> state) {
         this.state = state;
@@ -182,11 +184,13 @@ public final class WorkingState<R> {
         SaveCall call = null;
         try {
             awaitLastCall();
+            saving = scratch;
             call = new SaveCall(state, scratch, sessions.save(scratch.resolve(FileTree.SESSIONS)),
                     blankNames);
             lastCall = call;
             return call;
         } finally {
+            saving = null;
             if (call == null) {
                 FileSets.deleteOrLog(FileTree.REAL_DISK, scratch);
             }
@@ -203,6 +207,11 @@ public final class WorkingState<R> {
     /** The save whose files the application is still writing. Any thread. */
     Optional<SaveCall> unfinishedCall() {
         return Optional.ofNullable(lastCall).filter(call -> !call.end().isDone());
+    }
+
+    /** The directory of a save whose call has not returned, or whose future has not completed. Any thread. */
+    Optional<Path> unfinishedSave() {
+        return Optional.ofNullable(saving).or(() -> unfinishedCall().map(call -> call.scratch));
     }
 
     private Path newScratch() throws IOException {
