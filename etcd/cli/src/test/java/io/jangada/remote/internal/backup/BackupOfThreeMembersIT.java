@@ -4,8 +4,6 @@ package io.jangada.remote.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.jangada.api.etcd.CompactionRequest;
-import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.internal.BackupHeader;
@@ -16,6 +14,7 @@ import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Retries;
 import io.jangada.remote.internal.reader.Side;
+import io.jangada.remote.internal.reader.SnapshotSource;
 import io.jangada.remote.internal.restore.Moment;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.config.FlagArguments;
@@ -107,7 +106,7 @@ class BackupOfThreeMembersIT {
     }
 
     @Test
-    void leaderSendsTheSnapshotThatItCannotConfirm(@TempDir Path folder) throws Exception {
+    void followerSendsTheSnapshotOfABusyCluster(@TempDir Path folder) throws Exception {
         List<MemberUrls> all = List.of(MemberUrls.free("a"), MemberUrls.free("b"),
                 MemberUrls.free("c"));
         List<String> endpoints = all.stream().map(MemberUrls::endpoint).toList();
@@ -116,23 +115,20 @@ class BackupOfThreeMembersIT {
             for (MemberUrls member : all) {
                 start(member, all, folder);
             }
-            put(client, site, "kept");
-            Side cluster = put(client, site, "lock");
-            var keys = KVGrpc.newBlockingStub(cluster.channel());
-            long revision = keys
-                    .deleteRange(DeleteRangeRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("lock")).build())
-                    .getHeader().getRevision();
-            keys.compact(
-                    CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+            servers.values().forEach(server -> server.ready().join());
+            Side cluster = put(client, site, "first");
+            var keys = KVGrpc.newFutureStub(cluster.channel());
 
-            site.start(endpoints, Fault.NONE);
+            for (int i = 0; i < 50; i++) {
+                var unusedPut = keys.put(
+                        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("busy")).build());
+                var sender = SnapshotSource.preferringFollower(cluster).status();
+                boolean hasSameLeader = cluster.freshStatus().getRaftTerm() == cluster.status()
+                        .getRaftTerm();
 
-            site.awaitLine("saved a snapshot");
-            assertThat(site.linesWith("cannot compare another member's snapshot")).isOne();
-            assertThat(site.linesWith("take a snapshot")).as("%s", site).isZero();
-            assertThat(site.settle(cluster, site::running).getChain()).isOne();
-            assertThat(site.latest().keys()).containsOnlyKeys("kept");
+                assertThat(sender.getHeader().getMemberId() != sender.getLeader() || !hasSameLeader)
+                        .isTrue();
+            }
         } finally {
             servers.values().forEach(EtcdServer::close);
         }

@@ -466,7 +466,7 @@ class RollbacksIT extends BackupScenario {
             source.restart();
             lost.end(new Connection(site.job(), member.side(), watched));
 
-            assertThat(lost.provedRevision(snapshot)).hasValue(revision);
+            assertThat(lost.provedRevision(snapshot.content())).isEqualTo(revision);
         }
     }
 
@@ -479,35 +479,27 @@ class RollbacksIT extends BackupScenario {
             twin.put("second half", "");
             try (Download snapshot = Download.of(twin.side(), folder, site.files.progress())) {
                 assertThatThrownBy(() -> new Connection(site.job(), member.side(), watched)
-                        .provedRevision(snapshot))
-                        .hasMessageContaining("revision 2 the source does not have");
+                        .provedRevision(snapshot.content()))
+                        .hasMessageContaining("differs from the source at or before revision 2");
                 assertThatThrownBy(() -> new Connection(site.job(), twin.side(), watched)
-                        .provedRevision(snapshot))
+                        .provedRevision(snapshot.content()))
                         .hasMessageContaining("no longer has the events up to revision 2");
             }
         }
     }
 
-    /* Both end with a deletion, and the twin has compacted it. Both have the same member ID and leader. */
+    /* Both histories end with the same event, so the snapshot's last revision would show no difference. */
     @Test
-    void snapshotThatCannotBeComparedMustComeFromTheSourceItself() throws IOException {
+    void memberThatLacksTheWatchedEventsSendsNoSnapshot() throws IOException {
         ModelledSource.Disk shared = source.copyDisk();
+        source.put("first half");
+        Tail watched = Tail.read(member.side(), member.put("same", ""), folder);
         try (OneMember twin = member.twin(shared.directory())) {
-            for (ModelledSource half : List.of(source, source.ofTwin(twin, shared))) {
-                half.put(half.equals(source) ? "first half" : "second half");
-                half.put("lock");
-                half.compact(half.txn(List.of("lock"), List.of(), 0).revision());
-            }
-            long revision = source.state().revision();
-            Connection connection = new Connection(site.job(), member.side(),
-                    Tail.unknownAt(revision));
-            try (Download foreign = Download.of(twin.side(), folder, site.files.progress());
-                    Download own = connection.download()) {
-                assertThat(connection.provedRevision(foreign)).isEmpty();
-                assertThatThrownBy(() -> connection.provedRevision(foreign))
-                        .hasMessageContaining("cannot confirm revision 4");
-                assertThat(connection.provedRevision(own)).hasValue(revision);
-            }
+            twin.put("second half", "");
+            twin.put("same", "");
+
+            assertThatThrownBy(new Connection(site.job(), twin.side(), watched)::download)
+                    .hasMessageContaining("differs from the source at or before revision 3");
         }
     }
 

@@ -8,10 +8,10 @@ import io.jangada.remote.internal.reader.Download;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.SnapshotSource;
 import io.jangada.remote.internal.reader.Tail;
+import io.jangada.server.backup.internal.SnapshotContent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -86,20 +86,19 @@ final class Connection {
 
     /** Fetches a snapshot, which {@link #provedRevision} must check. */
     Download download() {
-        return Download.of(
-                mayAskOtherMembers
-                        ? SnapshotSource.preferringFollower(side)
-                        : SnapshotSource.preferringSame(side),
-                job.settings().tempDir(), job.files().progress());
+        Side sender = mayAskOtherMembers
+                ? SnapshotSource.preferringFollower(side)
+                : SnapshotSource.preferringSame(side);
+        requireOneHistory(continuity.tail(), sender); // After the download, a compaction may hide the difference.
+        return Download.of(sender, job.settings().tempDir(), job.files().progress());
     }
 
     /**
-     * The revision of {@code snapshot}. Throws unless the snapshot has the history of the watch. Empty if the source cannot show that for
-     * another member's snapshot; the next download then asks the source itself.
+     * The revision of {@code snapshot}. Throws unless the snapshot has the history of the watch.
      *
      * <p>This waits until the watch has that revision. The short comparison after a reconnection then covers the snapshot too.
      */
-    OptionalLong provedRevision(Download snapshot) {
+    long provedRevision(SnapshotContent snapshot) {
         try {
             return prove(snapshot);
         } catch (StatusRuntimeException failed) {
@@ -114,30 +113,24 @@ final class Connection {
         }
     }
 
-    private OptionalLong prove(Download snapshot) {
-        long revision = snapshot.content().revision();
-        Tail.Match match = Tail.unknownAt(revision).plus(snapshot.content().events(revision))
-                .compareWith(side);
-        if (match == Tail.Match.UNKNOWN && !snapshot.isFrom(side)) {
-            if (!mayAskOtherMembers) {
-                throw Calls.notYet(
-                        "the member that sends the changes sent no snapshot, and cannot confirm revision "
-                                + revision
-                                + " of another member's");
-            }
-            mayAskOtherMembers = false;
-            return OptionalLong.empty();
-        }
-        if (match == Tail.Match.DIFFERENT) {
-            mayAskOtherMembers = false;
-            throw Calls.notYet("the member sent a snapshot whose revision " + revision
-                    + " the source does not have. Check that all endpoints belong to one cluster");
-        }
+    private long prove(SnapshotContent snapshot) {
+        long revision = snapshot.revision();
+        requireOneHistory(Tail.unknownAt(revision).plus(snapshot.events(revision)), side);
         if (!continuity.awaitRevision(revision, Calls.deadline(WAIT_MAX))) {
             throw Calls.notYet(
                     "the watch of the source has not reached the snapshot's revision " + revision);
         }
         continuity.confirmTail(side);
-        return OptionalLong.of(revision);
+        return revision;
+    }
+
+    private void requireOneHistory(Tail events, Side member) {
+        if (events.compareWith(member) == Tail.Match.DIFFERENT) {
+            mayAskOtherMembers = false;
+            throw Calls.notYet(
+                    "the member that sends the snapshot differs from the source at or before revision "
+                            + events.revision()
+                            + ". Check that all endpoints belong to one cluster");
+        }
     }
 }

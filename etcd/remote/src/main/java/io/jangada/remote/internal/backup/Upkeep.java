@@ -19,7 +19,6 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -284,17 +283,12 @@ final class Upkeep implements AutoCloseable {
         job.files().destination().deleteUnfinished(FileName.folder(before.getChain()));
         try (Download download = source.download()) {
             long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-            OptionalLong revision = source.provedRevision(download);
-            if (revision.isEmpty()) {
-                job.say("cannot compare another member's snapshot with the source, so the source sends the next one itself");
-                return;
-            }
             BackupManifest.Builder manifest = BackupManifest.newBuilder().putAllLeases(leases)
                     .setHeader(before.toBuilder().setPrevious(last.sha256())
                             .setTimeMillis(
                                     Math.max(before.getTimeMillis() + tookMillis, job.nowMillis()))
                             .setRecordedMillis(before.getRecordedMillis() + tookMillis)
-                            .setRevision(revision.getAsLong())
+                            .setRevision(source.provedRevision(download.content()))
                             .clearLastEvents())
                     .setCompactRevision(download.content().compactRevision());
             if (manifest.getHeader().getRevision() < before.getRevision()) {

@@ -35,8 +35,9 @@ public final class Check {
             for (Side side : List.of(move.source(), move.target())) {
                 side.connect();
                 side.userNames();
-                side.client().endpoints().stream()
-                        .filter(one -> !side.answeringEndpoints().contains(one))
+                side.splitWarnings().forEach(
+                        line -> say("warning", "access", line.replaceFirst("^warning: ", "")));
+                side.silentEndpoints()
                         .forEach(one -> say("warning", "access",
                                 "no voting member of the " + side.name() + " responds at " + one
                                         + "; check that endpoint"));

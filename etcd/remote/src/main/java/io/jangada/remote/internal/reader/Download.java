@@ -17,13 +17,11 @@ import java.nio.file.Path;
 
 /** A snapshot of a cluster, in a file without a name. */
 public final class Download implements AutoCloseable {
-    private final Side sender;
     private final FileChannel file;
     private final SnapshotContent content;
     private final ByteString digest;
 
-    private Download(Side sender, FileChannel file, ByteString digest) throws IOException {
-        this.sender = sender.fork();
+    private Download(FileChannel file, ByteString digest) throws IOException {
         this.digest = digest;
         this.file = file;
         content = new SnapshotContent(file, file.size());
@@ -35,7 +33,7 @@ public final class Download implements AutoCloseable {
         try {
             FileChannel file = TempFiles.nameless(directory);
             try {
-                return new Download(side, file, fetch(side, file, progress));
+                return new Download(file, fetch(side, file, progress));
             } catch (IOException | RuntimeException failed) {
                 file.close();
                 throw failed;
@@ -54,11 +52,6 @@ public final class Download implements AutoCloseable {
                                 .sometimes(() -> "reading a snapshot of the " + side.name() + ": "
                                         + GoText.size(allBytes - receivedBytes) + " left"))
                 .sha256();
-    }
-
-    /** Whether the member of {@code side} has sent it, since the last reconnection. */
-    public boolean isFrom(Side side) {
-        return sender.isSameAs(side);
     }
 
     public SnapshotContent content() {

@@ -32,6 +32,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,8 +57,8 @@ public final class Side {
     private final LongSupplier nanos;
     /** The voters that answered at the last connection, and follow the leader of {@link #member}. */
     private List<Login> members = List.of();
-    /** One line for each voter that follows another leader. */
-    private List<String> splitWarnings = List.of();
+    /** By endpoint: one line for each voter that follows another leader. */
+    private Map<String, String> splitWarnings = Map.of();
 
     /** The one of them that gets the calls; null before the first connection. */
     private @Nullable Login member;
@@ -149,17 +150,19 @@ public final class Side {
                 one -> one.status().getLeader() == leader || one.endpoint().equals(own)));
         members = byLeader.getOrDefault(true, List.of());
         splitWarnings = byLeader.getOrDefault(false, List.of()).stream()
-                .map(one -> "warning: ignoring " + one.endpoint() + ", which follows the leader "
-                        + GoText.id(one.status().getLeader()) + ", because " + own
-                        + " follows the leader " + GoText.id(leader) + ". Unless the " + name
-                        + " has just held an election, it is split into two clusters."
-                        + " Stop the one that you do not want to keep")
-                .toList();
+                .collect(Collectors.toMap(Login::endpoint,
+                        one -> "warning: ignoring " + one.endpoint() + ", which follows the leader "
+                                + GoText.id(one.status().getLeader()) + ", because " + own
+                                + " follows the leader " + GoText.id(leader) + ". Unless the "
+                                + name
+                                + " has just held an election, it is split into two clusters."
+                                + " Stop the one that you do not want to keep",
+                        (first, same) -> first, LinkedHashMap::new));
     }
 
     /** The lines about the voters that this object ignores, because they follow another leader. */
     public List<String> splitWarnings() {
-        return splitWarnings;
+        return List.copyOf(splitWarnings.values());
     }
 
     private void requireOneCluster(List<Login> found) {
@@ -270,6 +273,13 @@ public final class Side {
         return members.stream().map(Login::endpoint).toList();
     }
 
+    /** The endpoints at which no voter answered at the last connection. */
+    public List<String> silentEndpoints() {
+        return client.endpoints().stream().filter(
+                one -> !answeringEndpoints().contains(one) && !splitWarnings.containsKey(one))
+                .toList();
+    }
+
     /** The same cluster at one of the {@link #answeringEndpoints}, with a new token on the same connection. */
     Side at(String endpoint) {
         Side there = fork();
@@ -282,11 +292,6 @@ public final class Side {
     /** Where the calls go. */
     String endpoint() {
         return member().endpoint();
-    }
-
-    /** Whether both call the same member, and no reconnection lies between them. */
-    boolean isSameAs(Side other) {
-        return connectionRun == other.connectionRun && endpoint().equals(other.endpoint());
     }
 
     private Login member() {

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 /**
  * Decides which member may give a snapshot. Any member sends its state when asked, however old or wrong that is. So the member must first
  * answer a linearizable read, which proves that it has all acknowledged writes. No CORRUPT alarm may name it. And if the snapshot must fit
- * the changes from another member, both must follow the same leader. Stateless; blocks.
+ * the changes from another member, both must be in one running cluster. Stateless; blocks.
  */
 public final class SnapshotSource {
     /** All members would refuse this user. */
@@ -70,19 +70,38 @@ public final class SnapshotSource {
 
     /** The same, but stays at the member of {@code side} if that is fit. Each member of etcd 3.4 has its own password hashes. */
     public static Side preferringSame(Side side) {
-        return choose(side, member -> member.endpoint().equals(side.endpoint())); // A copy of its disk has the same ID.
+        return choose(side, member -> member.endpoint().equals(side.endpoint()));
     }
 
     private static Side choose(Side side, Predicate<Checked> preferred) {
+        StatusResponse before = Calls.unless(Status.Code.UNAVAILABLE, side::freshStatus)
+                .orElse(side.status());
         return side.at(choose(side.answeringEndpoints(), endpoint -> {
             Checked member = check(side.client(), endpoint, side.at(endpoint).channel());
-            if (member.status().getLeader() != Calls
-                    .unless(Status.Code.UNAVAILABLE, side::freshStatus).orElse(side.status())
-                    .getLeader()) {
-                throw Calls.notYet("the member follows another leader than the " + side.name());
+            if (member.read().isOk() && !endpoint.equals(side.endpoint())) {
+                requirePeer(member.status(), side, before);
             }
             return member;
         }, preferred).endpoint());
+    }
+
+    /*
+     * A cluster on copies of the disks has the same IDs, and may elect the same leader. But after a linearizable read, a true peer has
+     * applied what the source had applied before, and no more than the source has committed afterwards.
+     */
+    private static void requirePeer(StatusResponse other, Side side, StatusResponse before) {
+        side.revision(); // The source may be a follower that lags.
+        StatusResponse after = side.freshStatus();
+        if (other.getLeader() != after.getLeader()) {
+            throw Calls.notYet("the member follows another leader than the " + side.name());
+        }
+        if (other.getHeader().getMemberId() == after.getHeader().getMemberId()
+                || other.getRaftTerm() != after.getRaftTerm()
+                || other.getRaftAppliedIndex() < before.getRaftAppliedIndex()
+                || other.getRaftAppliedIndex() > after.getRaftIndex()) {
+            throw Calls.notYet("the member's ID, Raft term or index does not fit a peer of "
+                    + side.endpoint());
+        }
     }
 
     private static Checked choose(List<String> endpoints, Function<String, Checked> check,

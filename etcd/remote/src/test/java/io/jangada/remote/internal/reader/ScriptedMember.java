@@ -78,7 +78,7 @@ final class ScriptedMember implements AutoCloseable {
                     @Override
                     public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
                         out.onNext(StatusResponse.newBuilder().setLeader(leader).setRaftTerm(term)
-                                .setRaftIndex(index).addAllErrors(errors)
+                                .setRaftIndex(index).setRaftAppliedIndex(index).addAllErrors(errors)
                                 .setHeader(ResponseHeader.newBuilder().setMemberId(id)).build());
                         out.onCompleted();
                     }

@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class SnapshotSourceTest {
@@ -52,8 +54,25 @@ class SnapshotSourceTest {
         side.findRestartedMembers();
 
         assertThat(side.answeringEndpoints()).containsExactly(leader.endpoint(), third.endpoint());
+        assertThat(side.silentEndpoints()).isEmpty();
         assertThat(side.splitWarnings()).singleElement().asString()
                 .startsWith("warning: ignoring " + second.endpoint());
+    }
+
+    /** A cluster on copies of the disks has the same member IDs, and may elect the same leader. */
+    @ParameterizedTest
+    @CsvSource({"2, 5, 9, 2", "1, 5, 9, -3", "2, 4, 9, -3", "2, 6, 9, -3", "2, 5, 8, -3",
+        "2, 5, 10, -3"})
+    void followerMustFitTheLogOfTheSource(long id, long term, long index, long chosen) {
+        for (ScriptedMember member : List.of(leader, third)) {
+            member.term = 5;
+            member.index = 9;
+        }
+        second.id = id;
+        second.term = term;
+        second.index = index;
+
+        assertThat(id(SnapshotSource.preferringFollower(side))).isEqualTo(chosen);
     }
 
     @Test
@@ -77,6 +96,8 @@ class SnapshotSourceTest {
 
             for (String endpoint : both.endpoints()) {
                 assertThat(SnapshotSource.preferringSame(twins.at(endpoint)).endpoint())
+                        .isEqualTo(endpoint);
+                assertThat(SnapshotSource.preferringFollower(twins.at(endpoint)).endpoint())
                         .isEqualTo(endpoint);
             }
         }
