@@ -134,9 +134,13 @@ public final class Continuity {
         List<Pause> pauses = unconfirmed();
         for (Pause pause : pauses) {
             Tail before = pause.before();
+            if (compare(source, before) != Tail.Match.UNKNOWN || before.events().isEmpty()) {
+                continue;
+            }
+            // The newest tail may still have events from before the pause, and reads their keys at a revision that is not compacted.
+            var unusedMatch = compare(source, tail());
             // Without a proxy, the open watch shows that the member has kept running, so another term is only an election.
-            if (compare(source, before) == Tail.Match.UNKNOWN && pause.hasNewSender()
-                    && !before.events().isEmpty() && MemberList.of(source).isOfProxy()) {
+            if (pause.hasNewSender() && MemberList.of(source).isOfProxy()) {
                 noteRollback("its events come from another member or term after revision "
                         + before.revision() + ", which it has compacted");
             }

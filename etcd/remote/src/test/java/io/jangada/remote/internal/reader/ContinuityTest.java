@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The member stands for a proxy: it keeps its connection, whatever happens behind it. */
 class ContinuityTest {
@@ -76,10 +77,25 @@ class ContinuityTest {
         proxy.isProxy = isProxy;
         continuity.arrived(event(10, sender, term), 60_000);
         answer(10, 5, 80);
+        proxy.keys = List.of(put(10));
         proxy.compactRevision = 10;
 
         assertThat(catchThrowable(() -> continuity.confirm(source)) != null).isEqualTo(isBroken);
         assertThat(continuity.isBroken()).isEqualTo(isBroken);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keyFromBeforeAPauseMustOutlastACompaction(boolean isLost) {
+        KeyValue later = put(10).toBuilder().setKey(ByteString.copyFromUtf8("later")).build();
+        continuity.arrived(
+                event(10, 1, 5).toBuilder().setEvents(0, Event.newBuilder().setKv(later)).build(),
+                60_000);
+        answer(10, 5, 80);
+        proxy.keys = isLost ? List.of(later) : List.of(put(9), later);
+        proxy.compactRevision = 10;
+
+        assertThat(catchThrowable(() -> continuity.confirm(source)) != null).isEqualTo(isLost);
     }
 
     @ParameterizedTest
@@ -90,6 +106,7 @@ class ContinuityTest {
         fresh.confirm(source);
         fresh.arrived(event(10, 1, term), 0);
         answer(10, term, 80);
+        proxy.keys = List.of(put(10));
         proxy.compactRevision = 10;
 
         assertThat(catchThrowable(() -> fresh.confirm(source)) != null).isEqualTo(isBroken);
@@ -112,6 +129,7 @@ class ContinuityTest {
         continuity.confirm(source);
         continuity.arrived(event(10, 1, 6), 60_000);
         answer(10, 6, 81);
+        proxy.keys = List.of(put(10));
         proxy.compactRevision = 10;
 
         continuity.confirm(source);
