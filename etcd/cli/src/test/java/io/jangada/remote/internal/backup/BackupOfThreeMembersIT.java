@@ -22,6 +22,7 @@ import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.internal.lifecycle.restore.ForcedCluster;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -36,23 +37,25 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("backups")
 class BackupOfThreeMembersIT {
     private final Map<MemberUrls, EtcdServer> servers = new HashMap<>();
+    private final List<MemberUrls> all = List.of(MemberUrls.free("a"), MemberUrls.free("b"),
+            MemberUrls.free("c"));
+    private final List<String> endpoints = all.stream().map(MemberUrls::endpoint).toList();
+
+    BackupOfThreeMembersIT() throws IOException {}
 
     @Test
     void rollingRestartKeepsTheChain(@TempDir Path folder) throws Exception {
-        List<MemberUrls> all = List.of(MemberUrls.free("a"), MemberUrls.free("b"),
-                MemberUrls.free("c"));
-        List<String> endpoints = all.stream().map(MemberUrls::endpoint).toList();
         try (EtcdClient client = new EtcdClient(endpoints, 60_000);
                 BackupSite site = new BackupSite(folder)) {
             for (MemberUrls member : all) {
-                start(member, all, folder);
+                start(member, folder);
             }
             Side cluster = new Side("cluster", client, System::nanoTime);
             RunningBackup command = site.start(endpoints, Fault.NONE);
             writeAndAwaitAllRuns(cluster, site, command);
             for (MemberUrls member : all) {
                 Objects.requireNonNull(servers.remove(member)).close();
-                start(member, all, folder);
+                start(member, folder);
                 writeAndAwaitAllRuns(cluster, site, command);
             }
             site.stopAll();
@@ -66,8 +69,6 @@ class BackupOfThreeMembersIT {
     /* The operator takes a and b for lost, and forces a new cluster on c. Later the operator keeps c. */
     @Test
     void eachHalfOfASplitBrainGetsItsOwnChain(@TempDir Path folder) throws Exception {
-        List<MemberUrls> all = List.of(MemberUrls.free("a"), MemberUrls.free("b"),
-                MemberUrls.free("c"));
         MemberUrls c = all.getLast();
         MemberUrls forced = new MemberUrls(c.name(), c.clientUrl(), c.peerUrl(),
                 MemberUrls.free("unreachable").peerUrl());
@@ -75,16 +76,16 @@ class BackupOfThreeMembersIT {
                 EtcdClient kept = new EtcdClient(List.of(c.endpoint()), 60_000);
                 BackupSite site = new BackupSite(folder)) {
             for (MemberUrls member : all) {
-                start(member, all, folder);
+                start(member, folder);
             }
             put(old, site, "before");
             put(kept, site, "before");
             Objects.requireNonNull(servers.remove(c)).close();
             site.schedule(BackupSite.LAG, BackupSite.NEVER);
-            site.start(all.stream().map(MemberUrls::endpoint).toList(), Fault.NONE);
+            site.start(endpoints, Fault.NONE);
             site.settle(put(old, site, "discarded"), site::running);
-            ForcedCluster.begin(config(forced, all, folder));
-            start(forced, all, folder);
+            ForcedCluster.begin(config(forced, folder));
+            start(forced, folder);
             for (int i = 0; i < 5; i++) {
                 put(kept, site, "kept");
             }
@@ -93,7 +94,7 @@ class BackupOfThreeMembersIT {
 
             site.stopAll();
             all.subList(0, 2).forEach(one -> Objects.requireNonNull(servers.remove(one)).close());
-            site.start(all.stream().map(MemberUrls::endpoint).toList(), Fault.NONE);
+            site.start(endpoints, Fault.NONE);
             long chain = site.settle(put(kept, site, "kept"), site::running).getChain();
 
             assertThat(site.restore(new Moment.Latest(), 1).state().keys())
@@ -107,13 +108,10 @@ class BackupOfThreeMembersIT {
 
     @Test
     void followerSendsTheSnapshotOfABusyCluster(@TempDir Path folder) throws Exception {
-        List<MemberUrls> all = List.of(MemberUrls.free("a"), MemberUrls.free("b"),
-                MemberUrls.free("c"));
-        List<String> endpoints = all.stream().map(MemberUrls::endpoint).toList();
         try (EtcdClient client = new EtcdClient(endpoints, 60_000);
                 BackupSite site = new BackupSite(folder)) {
             for (MemberUrls member : all) {
-                start(member, all, folder);
+                start(member, folder);
             }
             servers.values().forEach(server -> server.ready().join());
             Side cluster = put(client, site, "first");
@@ -144,11 +142,11 @@ class BackupOfThreeMembersIT {
         return side;
     }
 
-    private void start(MemberUrls member, List<MemberUrls> all, Path folder) throws Exception {
-        servers.put(member, EtcdServer.start(config(member, all, folder)));
+    private void start(MemberUrls member, Path folder) throws Exception {
+        servers.put(member, EtcdServer.start(config(member, folder)));
     }
 
-    private static ServerConfig config(MemberUrls member, List<MemberUrls> all, Path folder)
+    private ServerConfig config(MemberUrls member, Path folder)
             throws Exception {
         List<String> flags = member.flags(folder.resolve(member.name()), all);
         return ServerFlags.config(FlagValues.of(FlagArguments.parse(flags), Map.of()));
