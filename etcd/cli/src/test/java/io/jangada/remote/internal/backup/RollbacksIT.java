@@ -490,16 +490,18 @@ class RollbacksIT extends BackupScenario {
 
     /* Both histories end with the same event, so the snapshot's last revision would show no difference. */
     @Test
-    void memberThatLacksTheWatchedEventsSendsNoSnapshot() throws IOException {
+    void sourceThatLacksTheWatchedEventsSendsNoSnapshotAndEndsItsChain() throws IOException {
         ModelledSource.Disk shared = source.copyDisk();
         source.put("first half");
         Tail watched = Tail.read(member.side(), member.put("same", ""), folder);
         try (OneMember twin = member.twin(shared.directory())) {
             twin.put("second half", "");
             twin.put("same", "");
+            Connection connection = new Connection(site.job(), twin.side(), watched);
 
-            assertThatThrownBy(new Connection(site.job(), twin.side(), watched)::download)
-                    .hasMessageContaining("differs from the source at or before revision 3");
+            assertThatThrownBy(connection::download)
+                    .hasMessageContaining("no longer has the events up to revision 3");
+            assertThat(connection.continuity().isBroken()).isTrue();
         }
     }
 

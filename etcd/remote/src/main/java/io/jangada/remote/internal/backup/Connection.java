@@ -126,6 +126,7 @@ final class Connection {
 
     private void requireOneHistory(Tail events, Side member) {
         if (events.compareWith(member) == Tail.Match.DIFFERENT) {
+            continuity.confirmTail(side); // If the source itself has another history now, its chain must end.
             mayAskOtherMembers = false;
             throw Calls.notYet(
                     "the member that sends the snapshot differs from the source at or before revision "
