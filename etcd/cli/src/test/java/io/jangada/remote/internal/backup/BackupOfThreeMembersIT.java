@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
+import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.harness.MemberUrls;
 import io.jangada.harness.Polling;
@@ -24,6 +25,7 @@ import io.jangada.server.config.ServerFlags;
 import io.jangada.server.internal.lifecycle.restore.ForcedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +49,7 @@ class BackupOfThreeMembersIT {
     void rollingRestartKeepsTheChain(@TempDir Path folder) throws Exception {
         try (EtcdClient client = new EtcdClient(endpoints, 60_000);
                 BackupSite site = new BackupSite(folder)) {
-            for (MemberUrls member : all) {
-                start(member, folder);
-            }
+            startAll(folder);
             Side cluster = new Side("cluster", client, System::nanoTime);
             RunningBackup command = site.start(endpoints, Fault.NONE);
             writeAndAwaitAllRuns(cluster, site, command);
@@ -75,9 +75,7 @@ class BackupOfThreeMembersIT {
         try (EtcdClient old = new EtcdClient(List.of(all.getFirst().endpoint()), 60_000);
                 EtcdClient kept = new EtcdClient(List.of(c.endpoint()), 60_000);
                 BackupSite site = new BackupSite(folder)) {
-            for (MemberUrls member : all) {
-                start(member, folder);
-            }
+            startAll(folder);
             put(old, site, "before");
             put(kept, site, "before");
             Objects.requireNonNull(servers.remove(c)).close();
@@ -110,23 +108,24 @@ class BackupOfThreeMembersIT {
     void followerSendsTheSnapshotOfABusyCluster(@TempDir Path folder) throws Exception {
         try (EtcdClient client = new EtcdClient(endpoints, 60_000);
                 BackupSite site = new BackupSite(folder)) {
-            for (MemberUrls member : all) {
-                start(member, folder);
-            }
+            startAll(folder);
             servers.values().forEach(server -> server.ready().join());
             Side cluster = put(client, site, "first");
             var keys = KVGrpc.newFutureStub(cluster.channel());
 
+            List<StatusResponse> senders = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
+                long term = cluster.freshStatus().getRaftTerm();
                 var unusedPut = keys.put(
                         PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("busy")).build());
-                var sender = SnapshotSource.preferringFollower(cluster).status();
-                boolean hasSameLeader = cluster.freshStatus().getRaftTerm() == cluster.status()
-                        .getRaftTerm();
-
-                assertThat(sender.getHeader().getMemberId() != sender.getLeader() || !hasSameLeader)
-                        .isTrue();
+                StatusResponse sender = SnapshotSource.preferringFollower(cluster).status();
+                if (cluster.freshStatus().getRaftTerm() == term) { // During an election, any member may be chosen.
+                    senders.add(sender);
+                }
             }
+
+            assertThat(senders).isNotEmpty()
+                    .noneMatch(sender -> sender.getHeader().getMemberId() == sender.getLeader());
         } finally {
             servers.values().forEach(EtcdServer::close);
         }
@@ -140,6 +139,12 @@ class BackupOfThreeMembersIT {
                     .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
         });
         return side;
+    }
+
+    private void startAll(Path folder) throws Exception {
+        for (MemberUrls member : all) {
+            start(member, folder);
+        }
     }
 
     private void start(MemberUrls member, Path folder) throws Exception {
