@@ -58,6 +58,18 @@ class LauncherMemoryTest {
         assertThat(launcher.with("JANGADA_JAVA_OPTS", "").options("etcd")).doesNotContain(SHARED);
     }
 
+    /* The JVM would refuse a least ratio above our largest. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:MinHeapFreeRatio=60", "-XX:MaxHeapFreeRatio=90", "-Xminf0.6",
+        "-Xmaxf0.9"})
+    void smallHeapShrinksUnlessTheUserChoosesItsFreeRatio(String option) {
+        String[] shrinking = {"-XX:MaxHeapFreeRatio=50", "-XX:-ShrinkHeapInSteps"};
+
+        assertThat(launcher.options("etcd")).contains(shrinking);
+        assertThat(launcher.with("JANGADA_JAVA_OPTS", option).options("etcd")).contains(option)
+                .doesNotContain(shrinking);
+    }
+
     @Test
     void smallContainerSavesMemoryOutsideTheHeap() {
         launcher.containerMib(256);
