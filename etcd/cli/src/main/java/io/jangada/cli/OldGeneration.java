@@ -39,6 +39,7 @@ final class OldGeneration {
     private final MemoryPoolMXBean pool;
     /** The generation's smallest size since the end of the last load. */
     private long restingBytes;
+    /** The use at the last check. A collection clears it, because the use may return to it by chance. */
     private long lastUsedBytes;
 
     private OldGeneration(MemoryPoolMXBean pool) {
@@ -77,7 +78,7 @@ final class OldGeneration {
                         TimeUnit.SECONDS);
     }
 
-    private void collectAfterLoad() {
+    private synchronized void collectAfterLoad() {
         var usage = pool.getUsage();
         boolean isQuiet = Math.abs(usage.getUsed() - lastUsedBytes) < QUIET_BYTES;
         lastUsedBytes = usage.getUsed();
@@ -91,6 +92,7 @@ final class OldGeneration {
     private synchronized void collect() {
         long beginNanos = System.nanoTime();
         System.gc();
+        lastUsedBytes = 0;
         awaitDoubling(Duration.ofNanos(System.nanoTime() - beginNanos));
     }
 
