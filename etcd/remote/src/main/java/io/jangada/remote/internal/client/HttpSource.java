@@ -10,7 +10,9 @@ import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpContentDecompressor;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -49,6 +51,7 @@ record HttpSource(URI address, @Nullable SslContext tls) {
                             checkingName(tls.newHandler(channel.alloc(), host, address.getPort())));
                 }
                 channel.pipeline().addLast(new HttpClientCodec(),
+                        new HttpContentDecompressor(BODY_BYTES_MAX),
                         new HttpObjectAggregator(BODY_BYTES_MAX),
                         new Exchange(address.getAuthority(), path, body));
             }
@@ -79,7 +82,8 @@ record HttpSource(URI address, @Nullable SslContext tls) {
             this.body = body;
             request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, path,
                     Unpooled.EMPTY_BUFFER);
-            request.headers().set(HttpHeaderNames.HOST, authority);
+            request.headers().set(HttpHeaderNames.HOST, authority)
+                    .set(HttpHeaderNames.ACCEPT_ENCODING, HttpHeaderValues.GZIP);
         }
 
         @Override
