@@ -196,6 +196,7 @@ public final class ServerRun implements Stage {
             awaitWorkloads();
         }
         workloads.beginMirror();
+        awaitWorkloads();
     }
 
     private void runRounds() {

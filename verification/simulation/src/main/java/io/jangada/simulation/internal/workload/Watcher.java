@@ -40,6 +40,7 @@ public final class Watcher {
     private long nextRevision;
     private long lastRevision = Long.MAX_VALUE;
     private long hurriesAtNanos = Long.MAX_VALUE;
+    private Runnable created = () -> {};
     private Runnable done = () -> {};
     private @Nullable Attempt current;
     private boolean hasPaused;
@@ -68,6 +69,12 @@ public final class Watcher {
         if (current != null) {
             current.requestProgress();
         }
+    }
+
+    /** Begins from now on, and runs {@code then} once a member has created the watcher. */
+    void create(Runnable then) {
+        created = then;
+        begin();
     }
 
     void begin() {
@@ -145,7 +152,11 @@ public final class Watcher {
             long revision = response.getHeader().getRevision();
             if (response.getCreated()) {
                 recorder.told(new Created(stage.nanos(), revision));
-                nextRevision = nextRevision == 0 ? revision + 1 : nextRevision;
+                if (nextRevision == 0) {
+                    nextRevision = revision + 1;
+                    stage.tell("client " + script.client().id() + ": Watch begins at revision " + nextRevision);
+                    created.run();
+                }
             } else if (response.getEventsCount() == 0) {
                 recorder.told(new Progress(stage.nanos(), revision));
                 nextRevision = Math.max(nextRevision, revision + 1);

@@ -91,7 +91,7 @@ public final class Workloads {
     /** Watches all keys. The events tell the checker the order of the writes that have no response. */
     public void beginMirror() {
         mirror = new Watcher(script(ROOT), KeyRange.all());
-        stage.later(Duration.ZERO, mirror::begin);
+        start("MIRROR", mirror::create);
     }
 
     /** Lets the watcher of all keys catch up and end. */

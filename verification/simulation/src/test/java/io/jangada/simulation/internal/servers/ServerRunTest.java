@@ -23,18 +23,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 @Tag("seeds")
 class ServerRunTest {
+    private final Trace trace = new Trace(() -> 0);
+
     @Test
     void explainsBothKeysOfAWaiterThatLogsInAgain() {
+        runWithoutFaults().play(LockScripts::endTokenOfWaiter);
+
+        assertThat(trace.lines())
+                .anyMatch(line -> line.matches(".*(Lock|Campaign) UNAUTHENTICATED.*"));
+    }
+
+    /* If ten waiters took their places before that watcher began, the checker would have too many orders to try. */
+    @Test
+    void watchesAllKeysBeforeTheFirstWorkload() {
+        runWithoutFaults().play(workloads -> assertThat(trace.lines())
+                .anyMatch(line -> line.contains("Watch begins at revision")));
+    }
+
+    private ServerRun runWithoutFaults() {
         Scenario scenario = Scenario.of(ServerRun.ALONE_SEED, EnumSet.noneOf(Fault.class),
                 Duration.ofSeconds(10));
         var setup = new Setup(true, Setup.SIMPLE_TOKENS, Duration.ofMinutes(5), Shortage.NONE,
                 Applier.VERSION);
-        var trace = new Trace(() -> 0);
-
-        new ServerRun(scenario, setup, trace).play(LockScripts::endTokenOfWaiter);
-
-        assertThat(trace.lines())
-                .anyMatch(line -> line.matches(".*(Lock|Campaign) UNAUTHENTICATED.*"));
+        return new ServerRun(scenario, setup, trace);
     }
 
     @ParameterizedTest
