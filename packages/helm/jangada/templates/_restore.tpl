@@ -8,6 +8,11 @@
 {{- if or (.Values.restore).claimName (.Values.restore).s3Url (include "jangada.survivor" .) }}true{{ end }}
 {{- end }}
 
+{{/* restore.at, as text; empty if it is not set. Helm would print a large number from a file as 1e+06. */}}
+{{- define "jangada.restoreAt" -}}
+{{- with (.Values.restore).at }}{{ kindIs "string" . | ternary . (int64 .) }}{{ end }}
+{{- end }}
+
 {{/* The restore values that are set, as JSON with sorted keys. */}}
 {{- define "jangada.restoreValues" -}}
 {{- $set := dict }}
@@ -15,6 +20,7 @@
 {{- if $value }}{{ $_ := set $set $name $value }}{{ end }}
 {{- end }}
 {{- with include "jangada.survivor" . }}{{ $_ := set $set "fromMember" (int .) }}{{ end }}
+{{- with include "jangada.restoreAt" . }}{{ $_ := set $set "at" . }}{{ end }}
 {{- toJson $set }}
 {{- end }}
 

@@ -56,8 +56,7 @@ spec:
           command: [/usr/local/bin/jangada, backup, restore]
           args:
             - {{ $restore.s3Url | default (print "/backups/" ($restore.directory | default .Release.Name)) | quote }}
-            {{- /* Helm would print a large number from a file as 1e+06. */}}
-            - {{ kindIs "string" $restore.at | ternary $restore.at (int64 $restore.at) | printf "--at=%v" | quote }}
+            - {{ include "jangada.restoreAt" $ | printf "--at=%s" | quote }}
           {{- else }}
           workingDir: /backups
           command: [bash, -c, {{ .Files.Get "scripts/restore.bash" | quote }}, restore]
