@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The figures on backups in docs/performance.md. */
+/** Measures a backup and a restore of a large store, and their cost for the members. */
 @Tag("thorough")
 @Tag("backups")
 @EnabledIfSystemProperty(named = "jangada.scale", matches = "full", disabledReason = "needs verification/campaign large-backup")
