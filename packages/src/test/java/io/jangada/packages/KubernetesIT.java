@@ -101,7 +101,8 @@ class KubernetesIT {
         assertThat(namespace.run(UPGRADE + " --reuse-values")).contains(NOTICE);
         assertThat(namespace.run(UPGRADE + " --reset-values")).doesNotContain(NOTICE);
         assertThat(namespace.run(UPGRADE + " --values left.yaml")).contains(NOTICE);
-        assertThat(namespace.run(UPGRADE + " --values left.yaml --set-string restore.at=12345678")).contains(NOTICE);
+        assertThat(namespace.run(UPGRADE + " --values left.yaml --set-string restore.at=12345678"))
+                .contains(NOTICE);
         namespace.run(UPGRADE + " --values left.yaml --dry-run=client");
         for (String other : List.of("restore.claimName=backups", "restore.fromMember=0",
                 "restore.claimName=backups,restore.at=latest")) {

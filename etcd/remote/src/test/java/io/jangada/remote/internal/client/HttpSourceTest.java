@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,8 @@ class HttpSourceTest {
     }
 
     private static Optional<String> fetchCompressed(String page) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        HttpServer server = HttpServer.create(address, 0);
         server.createContext("/metrics", exchange -> sendCompressed(exchange, page));
         server.start();
         String endpoint = "127.0.0.1:" + server.getAddress().getPort();
@@ -41,7 +43,8 @@ class HttpSourceTest {
     }
 
     private static void sendCompressed(HttpExchange exchange, String page) throws IOException {
-        boolean acceptsGzip = "gzip".equals(exchange.getRequestHeaders().getFirst("Accept-Encoding"));
+        boolean acceptsGzip = "gzip"
+                .equals(exchange.getRequestHeaders().getFirst("Accept-Encoding"));
         exchange.getResponseHeaders().set("Content-Encoding", "gzip");
         exchange.sendResponseHeaders(acceptsGzip ? 200 : 406, 0);
         try (var body = new GZIPOutputStream(exchange.getResponseBody())) {

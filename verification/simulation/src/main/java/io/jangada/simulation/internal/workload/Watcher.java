@@ -154,7 +154,8 @@ public final class Watcher {
                 recorder.told(new Created(stage.nanos(), revision));
                 if (nextRevision == 0) {
                     nextRevision = revision + 1;
-                    stage.tell("client " + script.client().id() + ": Watch begins at revision " + nextRevision);
+                    stage.tell("client " + script.client().id() + ": Watch begins at revision "
+                            + nextRevision);
                     created.run();
                 }
             } else if (response.getEventsCount() == 0) {
