@@ -42,7 +42,7 @@ size_for_server() {
     # The young generation begins small, and grows with the rest of the heap.
     UseSerialGC)
       options+=("-XX:NewSize=${young}k" -XX:NewRatio=4)
-      # A full collection shrinks the old generation at once, to twice its live objects. The class OldGeneration asks for one after a load.
+      # A full collection shrinks the old generation at once, to twice its live objects.
       if [ "$heap" -le "$SERIAL_HEAP_MAX" ] && ! user_has free-ratio; then options+=(-XX:MaxHeapFreeRatio=50 -XX:-ShrinkHeapInSteps); fi
       ;;
     # G1 sizes it by past pauses. The limit keeps the next pause short if all objects begin to survive, as new watchers do.
@@ -152,7 +152,8 @@ choose_collector() {
 size_initial_heap() {
   local value kib
   initial=$1
-  if user_size young && [ "$kib" -ge "$initial" ]; then initial=$((initial + kib)); fi
+  # The JVM cannot load the AOT cache's objects into a tiny old generation.
+  if user_size young && [ $((kib + 16 * MIB)) -gt "$initial" ]; then initial=$((initial + kib)); fi
   if [ "$initial" -gt "$heap" ]; then initial=$heap; fi
   if user_size InitialHeapSize && [ "$kib" -gt 0 ]; then
     initial=$kib

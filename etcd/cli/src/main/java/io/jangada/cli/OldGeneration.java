@@ -4,9 +4,6 @@ package io.jangada.cli;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import javax.management.NotificationEmitter;
 
 /**
@@ -14,10 +11,7 @@ import javax.management.NotificationEmitter;
  *
  * <p>The serial collector of JDK 25 collects the old generation only when it cannot grow any more (HotSpot:
  * SerialHeap::is_young_gc_safe). So garbage would fill the heap up to its limit, however little the member needs. Large values do that
- * within seconds. This class therefore asks for a collection whenever the generation has doubled.
- *
- * <p>Only a collection shrinks the generation, as far as the options in {@code lib/memory.bash} allow. So this class asks for one more
- * after a load that has enlarged it. Objects that outlive this collection keep their space until the next load.
+ * within seconds. The JVM's notification thread runs the collections that this class asks for.
  */
 final class OldGeneration {
     /** The threshold with which the JVM reports nothing any more. */
@@ -32,71 +26,30 @@ final class OldGeneration {
     private static final long HEAP_BYTES_MAX = 1L << 30;
     /** With twice the objects, the next pause may be twice as long. */
     private static final Duration PAUSE_MAX = Duration.ofMillis(250);
-    /** A load has ended when the generation's use changes by less than {@link #QUIET_BYTES} in this time. */
-    private static final Duration QUIET_TIME = Duration.ofSeconds(20);
-    private static final long QUIET_BYTES = 1 << 20;
 
-    private final MemoryPoolMXBean pool;
-    /** The generation's smallest size since the end of the last load. */
-    private long restingBytes;
-    /** The use at the last check. A collection clears it, because the use may return to it by chance. */
-    private long lastUsedBytes;
+    private OldGeneration() {}
 
-    private OldGeneration(MemoryPoolMXBean pool) {
-        this.pool = pool;
-        restingBytes = pool.getUsage().getCommitted();
-    }
-
-    /** From now on, collects the old generation when it has doubled, and after a load. Call it once in a process. */
-    static void keepSmall() {
-        keepSmall(OldGeneration::repeat);
-    }
-
-    /** Gives {@code timer} the check that must run once in each {@link #QUIET_TIME}. */
-    static void keepSmall(Consumer<Runnable> timer) {
+    /** From now on, collects the old generation whenever it has doubled. Call it once in a process. */
+    static void collectWhenDoubled() {
         if (Runtime.getRuntime().maxMemory() > HEAP_BYTES_MAX) {
             return;
         }
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             if (pool.getName().equals(NAME)) {
-                var generation = new OldGeneration(pool);
                 var memory = (NotificationEmitter) ManagementFactory.getMemoryMXBean();
-                memory.addNotificationListener((notice, ignored) -> generation.collect(), null,
-                        null);
-                generation.awaitDoubling(Duration.ZERO);
-                timer.accept(generation::collectAfterLoad);
+                memory.addNotificationListener((notice, ignored) -> collect(pool), null, null);
+                awaitDoubling(pool, Duration.ZERO);
             }
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The task ends with the process.
-    private static void repeat(Runnable check) {
-        Executors
-                .newSingleThreadScheduledExecutor(
-                        Thread.ofPlatform().name("heap").daemon().factory())
-                .scheduleWithFixedDelay(check, QUIET_TIME.toSeconds(), QUIET_TIME.toSeconds(),
-                        TimeUnit.SECONDS);
-    }
-
-    private synchronized void collectAfterLoad() {
-        var usage = pool.getUsage();
-        boolean isQuiet = Math.abs(usage.getUsed() - lastUsedBytes) < QUIET_BYTES;
-        lastUsedBytes = usage.getUsed();
-        restingBytes = Math.min(restingBytes, usage.getCommitted());
-        if (isQuiet && usage.getCommitted() > restingBytes && pool.getUsageThreshold() != NEVER) {
-            collect();
-            restingBytes = pool.getUsage().getCommitted();
-        }
-    }
-
-    private synchronized void collect() {
+    private static void collect(MemoryPoolMXBean pool) {
         long beginNanos = System.nanoTime();
         System.gc();
-        lastUsedBytes = 0;
-        awaitDoubling(Duration.ofNanos(System.nanoTime() - beginNanos));
+        awaitDoubling(pool, Duration.ofNanos(System.nanoTime() - beginNanos));
     }
 
-    private void awaitDoubling(Duration pause) {
+    private static void awaitDoubling(MemoryPoolMXBean pool, Duration pause) {
         var usage = pool.getUsage();
         long thresholdBytes = thresholdBytes(usage.getUsed(), pause);
         // At its limit, the JVM collects the generation by itself.

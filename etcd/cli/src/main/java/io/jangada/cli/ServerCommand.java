@@ -144,7 +144,7 @@ final class ServerCommand implements Callable<Integer> {
 
     /** Returns when the member has stopped without a failure. */
     private void serve(Setup setup) throws StartException, InterruptedException {
-        OldGeneration.keepSmall();
+        OldGeneration.collectWhenDoubled();
         Restarts restarts = new Restarts(System::nanoTime);
         while (true) {
             try {

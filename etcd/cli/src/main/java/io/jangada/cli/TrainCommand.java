@@ -30,7 +30,7 @@ final class TrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        OldGeneration.keepSmall(); // A server needs its classes, too.
+        OldGeneration.collectWhenDoubled(); // A server needs its classes, too.
         Path folder = Files.createTempDirectory("jangada-train");
         try {
             train(folder);

@@ -70,6 +70,13 @@ class LauncherMemoryTest {
                 .doesNotContain(shrinking);
     }
 
+    @ParameterizedTest
+    @CsvSource({"48, 64", "61, 125", "95, 159"})
+    void youngGenerationOfTheUserLeavesRoomForTheOldOne(long youngMib, long initialMib) {
+        assertThat(launcher.with("JANGADA_JAVA_OPTS", "-Xmn" + youngMib + "m").options("etcd"))
+                .contains("-Xms" + (initialMib << 10) + "k");
+    }
+
     @Test
     void smallContainerSavesMemoryOutsideTheHeap() {
         launcher.containerMib(256);
