@@ -58,7 +58,7 @@ class LauncherMemoryTest {
         assertThat(launcher.with("JANGADA_JAVA_OPTS", "").options("etcd")).doesNotContain(SHARED);
     }
 
-    /* The JVM would refuse a least ratio above our largest. */
+    /* The JVM would not start if the user's MinHeapFreeRatio exceeded our MaxHeapFreeRatio. */
     @ParameterizedTest
     @ValueSource(strings = {"-XX:MinHeapFreeRatio=60", "-XX:MaxHeapFreeRatio=90", "-Xminf0.6",
         "-Xmaxf0.9"})
