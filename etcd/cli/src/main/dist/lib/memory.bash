@@ -36,15 +36,11 @@ size_for_server() {
   local memory is_own heap initial young direct collector huge_pages=/sys/kernel/mm/transparent_hugepage/enabled value
   size_heap
   choose_collector "$SERIAL_HEAP_MAX"
-  size_initial_heap $((64 * MIB))
+  size_initial_heap $((96 * MIB))
   young=$((initial / 3 < 20 * MIB ? initial / 3 : 20 * MIB))
   case "$collector" in
     # The young generation begins small, and grows with the rest of the heap.
-    UseSerialGC)
-      options+=("-XX:NewSize=${young}k" -XX:NewRatio=4)
-      # A full collection shrinks the old generation at once, to twice its live objects.
-      if [ "$heap" -le "$SERIAL_HEAP_MAX" ] && ! user_has free-ratio; then options+=(-XX:MaxHeapFreeRatio=50 -XX:-ShrinkHeapInSteps); fi
-      ;;
+    UseSerialGC) options+=("-XX:NewSize=${young}k" -XX:NewRatio=4) ;;
     # G1 sizes it by past pauses. The limit keeps the next pause short if all objects begin to survive, as new watchers do.
     UseG1GC)
       options+=(-XX:MaxGCPauseMillis=50)

@@ -69,8 +69,6 @@ classify() {
     -Xss*) kind=ThreadStackSize value=${1#-Xss} ;;
     -XX:MinHeapSize=*) kind=InitialHeapSize value=${1#*=} ;;
     -XX:NewSize=* | -XX:MaxNewSize=*) kind=young value=${1#*=} ;;
-    -XX:M??HeapFreeRatio=*) kind=free-ratio value=${1#*=} ;;
-    -Xminf* | -Xmaxf*) kind=free-ratio value=${1:6} ;;
     -XX:[+-]*) kind=${1:5} value=${1:4:1} ;;
     -XX:*=*) kind=${1%%=*} kind=${kind#-XX:} value=${1#*=} ;;
     -D* | --sun-misc-unsafe-memory-access=*) kind=${1%%=*} value=${1#*=} ;;

@@ -58,20 +58,8 @@ class LauncherMemoryTest {
         assertThat(launcher.with("JANGADA_JAVA_OPTS", "").options("etcd")).doesNotContain(SHARED);
     }
 
-    /* The JVM would not start if the user's MinHeapFreeRatio exceeded our MaxHeapFreeRatio. */
     @ParameterizedTest
-    @ValueSource(strings = {"-XX:MinHeapFreeRatio=60", "-XX:MaxHeapFreeRatio=90", "-Xminf0.6",
-        "-Xmaxf0.9"})
-    void smallHeapShrinksUnlessTheUserChoosesItsFreeRatio(String option) {
-        String[] shrinking = {"-XX:MaxHeapFreeRatio=50", "-XX:-ShrinkHeapInSteps"};
-
-        assertThat(launcher.options("etcd")).contains(shrinking);
-        assertThat(launcher.with("JANGADA_JAVA_OPTS", option).options("etcd")).contains(option)
-                .doesNotContain(shrinking);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"48, 64", "61, 125", "95, 159"})
+    @CsvSource({"80, 96", "93, 189", "127, 223"})
     void youngGenerationOfTheUserLeavesRoomForTheOldOne(long youngMib, long initialMib) {
         assertThat(launcher.with("JANGADA_JAVA_OPTS", "-Xmn" + youngMib + "m").options("etcd"))
                 .contains("-Xms" + (initialMib << 10) + "k");
