@@ -2,7 +2,7 @@
 package io.jangada.cli;
 
 import io.jangada.server.EtcdServer;
-import io.jangada.server.internal.lifecycle.ports.LoopbackKeys;
+import io.jangada.server.lifecycle.internal.ports.LoopbackKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -42,7 +42,7 @@ import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.lifecycle.directory.DataDirectory;
+import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;

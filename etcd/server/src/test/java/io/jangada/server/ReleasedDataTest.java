@@ -25,7 +25,7 @@ import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.lifecycle.restore.SnapshotRestore;
+import io.jangada.server.lifecycle.internal.restore.SnapshotRestore;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -13,23 +13,23 @@ class LoggerNamesTest {
     /** Each log line shows its logger, so a class that moves must keep the name. */
     @ParameterizedTest
     @CsvSource({
-        "lifecycle.Ending,                  EtcdServer",
-        "lifecycle.RequestLoop,             RequestLoop",
-        "lifecycle.directory.DataDirectory, EtcdServer",
-        "lifecycle.directory.DirectoryMove, DirectoryMove",
-        "lifecycle.directory.Quarantine,    Quarantine",
-        "lifecycle.ports.ClientPorts,       ClientPorts",
-        "lifecycle.ports.Listening,         Listening",
-        "services.duties.AutoCompactor,     AutoCompactor",
-        "services.duties.QuotaGrace,        internal.duties.QuotaGrace",
-        "services.health.Checkup,           internal.health.Checkup",
-        "services.health.PeerTrials,        internal.health.PeerTrials",
-        "services.health.Stored,            internal.health.Stored",
-        "services.space.SpaceService,       internal.space.SpaceService",
-        "services.writes.RequestAdmission,  internal.admission.RequestAdmission",
-        "shared.text.ScriptMessages,        internal.ScriptMessages"})
+        "internal.services.duties.AutoCompactor,     AutoCompactor",
+        "internal.services.duties.QuotaGrace,        internal.duties.QuotaGrace",
+        "internal.services.health.Checkup,           internal.health.Checkup",
+        "internal.services.health.PeerTrials,        internal.health.PeerTrials",
+        "internal.services.health.Stored,            internal.health.Stored",
+        "internal.services.space.SpaceService,       internal.space.SpaceService",
+        "internal.services.writes.RequestAdmission,  internal.admission.RequestAdmission",
+        "internal.shared.text.ScriptMessages,        internal.ScriptMessages",
+        "lifecycle.internal.Ending,                  EtcdServer",
+        "lifecycle.internal.RequestLoop,             RequestLoop",
+        "lifecycle.internal.directory.DataDirectory, EtcdServer",
+        "lifecycle.internal.directory.DirectoryMove, DirectoryMove",
+        "lifecycle.internal.directory.Quarantine,    Quarantine",
+        "lifecycle.internal.ports.ClientPorts,       ClientPorts",
+        "lifecycle.internal.ports.Listening,         Listening"})
     void loggerHasItsReleasedName(String type, String released) throws Exception {
-        Field logger = Class.forName("io.jangada.server.internal." + type)
+        Field logger = Class.forName("io.jangada.server." + type)
                 .getDeclaredField("LOGGER");
         logger.setAccessible(true);
 

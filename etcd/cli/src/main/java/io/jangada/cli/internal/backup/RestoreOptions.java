@@ -11,7 +11,7 @@ import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.backup.internal.SnapshotContent;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.lifecycle.restore.SnapshotRestore;
+import io.jangada.server.lifecycle.internal.restore.SnapshotRestore;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -22,7 +22,7 @@ import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
-import io.jangada.server.internal.lifecycle.restore.ForcedCluster;
+import io.jangada.server.lifecycle.internal.restore.ForcedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

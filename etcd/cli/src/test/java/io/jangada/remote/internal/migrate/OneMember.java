@@ -38,7 +38,7 @@ import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
-import io.jangada.server.internal.lifecycle.restore.ForcedCluster;
+import io.jangada.server.lifecycle.internal.restore.ForcedCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -10,7 +10,7 @@ import io.grpc.netty.NettySslContextChannelCredentials;
 import io.jangada.remote.internal.output.TerminalText;
 import io.jangada.server.grpc.ClientContext;
 import io.jangada.server.grpc.HostLookup;
-import io.jangada.server.internal.lifecycle.ports.ReloadingClientContext;
+import io.jangada.server.lifecycle.internal.ports.ReloadingClientContext;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;

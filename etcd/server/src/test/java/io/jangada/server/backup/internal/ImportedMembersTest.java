@@ -21,7 +21,7 @@ import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.StoredCluster;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.lifecycle.restore.EtcdImport;
+import io.jangada.server.lifecycle.internal.restore.EtcdImport;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

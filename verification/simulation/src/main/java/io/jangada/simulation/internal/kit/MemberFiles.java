@@ -7,7 +7,7 @@ import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.AuthStore;
-import io.jangada.server.internal.lifecycle.directory.DataDirectory;
+import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.simulation.Scenario;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;

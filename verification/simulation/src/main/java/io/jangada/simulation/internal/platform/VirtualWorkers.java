@@ -6,7 +6,7 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.auth.Passwords;
-import io.jangada.server.internal.lifecycle.Workers;
+import io.jangada.server.lifecycle.internal.Workers;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.InitialClusterState;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
-import io.jangada.server.internal.lifecycle.Tuning;
+import io.jangada.server.lifecycle.internal.Tuning;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.internal.check.WatchedMachine;
 import io.jangada.simulation.internal.kit.LogLimits;

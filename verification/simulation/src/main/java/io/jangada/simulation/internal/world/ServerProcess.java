@@ -10,7 +10,7 @@ import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.lifecycle.AssembledMember;
+import io.jangada.server.lifecycle.internal.AssembledMember;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.Sampler;
 import io.jangada.simulation.internal.check.LogSpace;

@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Starts a member, wires its parts, and stops it. Begin to read at {@code AssembledMember}. */
-@NullMarked
-package io.jangada.server.internal.lifecycle;
-
-import org.jspecify.annotations.NullMarked;

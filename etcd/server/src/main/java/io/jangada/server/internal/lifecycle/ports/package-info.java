@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The ports for clients and for peers: addresses, TLS, file descriptors, and which peers may connect. */
-@NullMarked
-package io.jangada.server.internal.lifecycle.ports;
-
-import org.jspecify.annotations.NullMarked;

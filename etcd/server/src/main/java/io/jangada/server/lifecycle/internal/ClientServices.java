@@ -1,0 +1,170 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.lifecycle.internal;
+
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.jangada.mvcc.WatchHub;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AuthStore;
+import io.jangada.server.auth.CertificateUser;
+import io.jangada.server.auth.Passwords;
+import io.jangada.server.auth.Tokens;
+import io.jangada.server.auth.internal.ConsoleCertificate;
+import io.jangada.server.backup.SnapshotStreams;
+import io.jangada.server.concurrency.ElectionService;
+import io.jangada.server.concurrency.LockService;
+import io.jangada.server.concurrency.QueueAccess;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.TlsConfig;
+import io.jangada.server.corruption.CorruptionChecker;
+import io.jangada.server.grpc.AuthService;
+import io.jangada.server.grpc.Authentication;
+import io.jangada.server.grpc.ClusterService;
+import io.jangada.server.grpc.HealthService;
+import io.jangada.server.grpc.KvService;
+import io.jangada.server.grpc.LeaseService;
+import io.jangada.server.grpc.LongRanges;
+import io.jangada.server.grpc.MaintenanceService;
+import io.jangada.server.grpc.Quota;
+import io.jangada.server.grpc.TraceService;
+import io.jangada.server.internal.admission.CallPermit;
+import io.jangada.server.internal.admission.FrontDoor;
+import io.jangada.server.internal.admission.OpenStreams;
+import io.jangada.server.internal.admission.RequestTimer;
+import io.jangada.server.internal.admission.Restrictions;
+import io.jangada.server.internal.admission.ServingMember;
+import io.jangada.server.internal.services.StandbyService;
+import io.jangada.server.internal.services.duties.LazyMember;
+import io.jangada.server.internal.services.health.ReportService;
+import io.jangada.server.internal.services.origin.Origin;
+import io.jangada.server.internal.services.space.SpaceService;
+import io.jangada.server.internal.shared.call.Permit;
+import io.jangada.server.leader.LeaderCalls;
+import io.jangada.server.member.LocalMember;
+import io.jangada.server.trace.Sampler;
+import io.jangada.server.trace.Timelines;
+import io.jangada.server.trace.Traces;
+import io.jangada.server.watch.WatchService;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The services that clients can call on a member, behind its front door. The starting thread creates them. */
+final class ClientServices implements AutoCloseable {
+    private final List<ServerServiceDefinition> services;
+    private final AccessGuard access;
+    private final Passwords passwords;
+    private final SnapshotStreams snapshots;
+    private final WatchService watch;
+    private final LongRanges ranges;
+    private final SpaceService space;
+
+    /**
+     * The objects that a member's services share.
+     *
+     * @param member the member that is served
+     * @param auth users and roles
+     * @param tokens authenticate the callers
+     * @param leader answers questions that only the leader can answer
+     * @param restrictions stop a corrupt member or a standby from serving some methods
+     * @param corruption has the hashes of compacted history
+     * @param peers asks the other members
+     * @param traces the timelines of requests
+     * @param timelines makes them
+     * @param sampler chooses calls for distributed tracing
+     * @param reports tells the member's judgement of its health
+     * @param lazy learns of readers
+     * @param origin how the cluster began
+     */
+    record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
+            Restrictions restrictions,
+            CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
+            Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy,
+            Supplier<Origin> origin) {}
+
+    /** The services of a member. {@code hub} runs on the watch loop. */
+    ClientServices(Parts parts, WatchHub hub, ServerThreads threads, Platform platform) {
+        LocalMember member = parts.member();
+        AuthStore auth = parts.auth();
+        ServerConfig config = member.config();
+        passwords = platform.workers().newPasswords(config.auth().bcryptCost());
+        snapshots = new SnapshotStreams(member);
+        Authentication authentication = new Authentication(member, auth, passwords,
+                parts.tokens());
+        Quota quota = new Quota(member);
+        LeaseService lease = new LeaseService(member, quota, platform.newRandom(),
+                parts.leader());
+        ranges = new LongRanges();
+        space = SpaceService.start(member, platform.newRandom());
+        access = new AccessGuard(auth, member.store(), parts.tokens(), member::readIndex,
+                commonName(config));
+        KvService kv = new KvService(member, quota, ranges, access, threads.clientLoops());
+        EventLoop watches = new RequestLoop(threads.watchLoop());
+        watch = new WatchService(member, hub, watches, access);
+        auth.onChange(watch::lookAgain);
+        auth.onChange(
+                () -> threads.serverLoop().execute(parts.restrictions().streams()::endUnpermitted));
+        QueueAccess queues = new QueueAccess(member, hub, watches, kv, lease, access);
+        services = Stream.of(Handlers.of(kv),
+                Handlers.of(lease),
+                Handlers.of(watch),
+                Handlers.of(new AuthService(member, auth, passwords, authentication)),
+                Handlers.of(new LockService(queues)),
+                Handlers.of(new ElectionService(queues)),
+                Handlers.of(new ClusterService(member, platform.wallClock(), parts.leader())),
+                Handlers.of(new MaintenanceService(member, snapshots,
+                        parts.corruption()::hashBeforeCompaction)),
+                new HealthService(member).bindService(),
+                Handlers.of(new StandbyService(member, auth, parts.origin(), platform.newRandom())),
+                new TraceService(parts.traces(), access).bindService(),
+                parts.reports().service(access::isRoot, space).bindService(),
+                ProtoReflectionServiceV1.newInstance().bindService())
+                .map(newDoor(parts, access)::guard).toList();
+        parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
+    }
+
+    private static FrontDoor newDoor(Parts parts, AccessGuard access) {
+        LocalMember member = parts.member();
+        var state = new ServingMember(member, parts.restrictions(), parts.auth(), parts.lazy());
+        var timer = new RequestTimer(member.config().limits().warningRequestDuration(),
+                member::nanos, parts.timelines(), parts.sampler());
+        OpenStreams streams = parts.restrictions().streams();
+        streams.monitorLeader(member.loop(), state::hasLeader,
+                Duration.ofMillis(member.config().electionTimeoutMillis()));
+        Permit.Source permits = CallPermit.source(access, member, commonName(member.config()));
+        return new FrontDoor(state, permits, timer, streams);
+    }
+
+    private static Function<ServerCall<?, ?>, Optional<String>> commonName(ServerConfig config) {
+        return config.tls().users() == TlsConfig.CertificateUse.USER
+                ? call -> CertificateUser.of(call).or(() -> ConsoleCertificate.of(call))
+                : call -> Optional.empty();
+    }
+
+    List<ServerServiceDefinition> services() {
+        return services;
+    }
+
+    /** Knows the users of calls. */
+    AccessGuard access() {
+        return access;
+    }
+
+    /** The number of open watch streams. Any thread. */
+    int watchStreamCount() {
+        return watch.streamCount();
+    }
+
+    @Override
+    public void close() {
+        snapshots.close();
+        ranges.close();
+        space.close();
+        passwords.close();
+    }
+}

@@ -1,0 +1,85 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.lifecycle.internal;
+
+import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.backend.CorruptBackendException;
+import io.jangada.raftnode.internal.StoppedHost;
+import io.jangada.server.StartException;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.lifecycle.internal.directory.DataDirectory;
+import io.jangada.server.lifecycle.internal.directory.Quarantine;
+import io.jangada.server.lifecycle.internal.directory.Quarantine.Step;
+import io.jangada.server.lifecycle.internal.directory.StoredMember;
+import io.jangada.server.lifecycle.internal.restore.ForcedCluster;
+import io.jangada.wal.WalCorruptException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads a stopped member in the order of a start, and lets {@link StateRepair} judge what it finds. It changes no file. For one thread,
+ * which has locked the directory; blocks.
+ */
+final class StoredData {
+    private final ServerConfig config;
+    private final DataDirectory.Identity identity;
+    private final Quarantine quarantine;
+    private final List<String> losses = new ArrayList<>();
+
+    private StoredData(ServerConfig config) throws StartException, IOException {
+        this.config = config;
+        identity = DataDirectory.read(config.dataDir());
+        quarantine = Quarantine.recorded(config.dataDir().resolve("member"));
+    }
+
+    /**
+     * Returns a line for each part of the data that a start would give up, and get from the other members.
+     *
+     * @throws StartException if a start would be refused; also an {@link IOException} or a {@link RuntimeException}, as at a start
+     */
+    static List<String> check(ServerConfig config) throws StartException, IOException {
+        StoredData data = new StoredData(config);
+        if (data.identity.isForcing()) {
+            ForcedCluster.check(config, data.identity);
+        }
+        Step step = data.quarantine.step();
+        if (step == Step.LEFT || step == Step.DIFFERS) {
+            return List.of(
+                    "the member's database and log will be rebuilt from the other members at its next start");
+        }
+        data.checkLog(data.checkState());
+        return List.copyOf(data.losses);
+    }
+
+    /** Returns the members that the state lists. */
+    private Map<Long, List<String>> checkState() throws StartException {
+        if (quarantine.step() == Step.DAMAGED) {
+            losses.add("the state cannot be read: the member's database is corrupt");
+            return Map.of();
+        }
+        try (MvccStore store = StoredMember.state(config)) {
+            StoredMember.refuseIfRemoved(store, identity.memberId());
+            return StateRepair.storedPeerUrls(store);
+        } catch (CorruptBackendException damaged) {
+            StateRepair.requireOthers(StateRepair.peerUrls(identity, quarantine, Map.of()),
+                    damaged);
+            losses.add("the state cannot be read: the member's database is corrupt ("
+                    + damaged.getMessage() + ")");
+            return Map.of();
+        }
+    }
+
+    private void checkLog(Map<Long, List<String>> stored) throws StartException, IOException {
+        StoppedHost host = StoredMember.host(config, identity);
+        try {
+            boolean ignored = host.hasLog(DataDirectory.GROUP);
+        } catch (WalCorruptException damaged) {
+            if (StateRepair.isAlone(StateRepair.peerUrls(identity, quarantine, stored))
+                    || host.isOnlyVoter()) {
+                throw StateRepair.irreparable(damaged);
+            }
+            losses.add("the log is corrupt: " + damaged.getMessage());
+        }
+    }
+}

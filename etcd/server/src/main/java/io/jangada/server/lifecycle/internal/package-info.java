@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Starts a member, wires its parts, and stops it. Begin to read at {@code AssembledMember}. */
+@NullMarked
+package io.jangada.server.lifecycle.internal;
+
+import org.jspecify.annotations.NullMarked;
