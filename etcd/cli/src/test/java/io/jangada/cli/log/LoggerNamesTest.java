@@ -13,6 +13,7 @@ class LoggerNamesTest {
     /** Each log line shows its logger, so a class that moves must keep the name. */
     @ParameterizedTest
     @CsvSource({
+        "admission.internal.AdmittedCall,            internal.admission.AdmittedCall",
         "internal.services.duties.AutoCompactor,     AutoCompactor",
         "internal.services.duties.QuotaGrace,        internal.duties.QuotaGrace",
         "internal.services.health.Checkup,           internal.health.Checkup",

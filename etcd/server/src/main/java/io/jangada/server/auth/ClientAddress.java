@@ -7,7 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.jangada.server.internal.admission.CallPermit;
+import io.jangada.server.admission.internal.CallPermit;
 import io.jangada.server.internal.shared.call.RequestContext;
 import java.net.SocketAddress;
 import java.util.Optional;

@@ -2,7 +2,7 @@
 package io.jangada.server.auth;
 
 import io.grpc.Metadata;
-import io.jangada.server.internal.admission.CallPermit;
+import io.jangada.server.admission.internal.CallPermit;
 import io.jangada.server.internal.shared.call.RequestContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -5,9 +5,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.jangada.server.internal.admission.FrontDoor;
-import io.jangada.server.internal.admission.MemberState;
-import io.jangada.server.internal.admission.OpenStreams;
+import io.jangada.server.admission.internal.FrontDoor;
+import io.jangada.server.admission.internal.MemberState;
+import io.jangada.server.admission.internal.OpenStreams;
 
 /**
  * Refuses calls whose metadata {@code client-api-version} is not ASCII. etcd accepts any valid UTF-8, but gRPC for Java replaces each byte

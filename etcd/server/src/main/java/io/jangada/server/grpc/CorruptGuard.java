@@ -5,9 +5,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.jangada.server.internal.admission.FrontDoor;
-import io.jangada.server.internal.admission.MemberState;
-import io.jangada.server.internal.admission.Restrictions;
+import io.jangada.server.admission.internal.FrontDoor;
+import io.jangada.server.admission.internal.MemberState;
+import io.jangada.server.admission.internal.Restrictions;
 
 /**
  * Stops a member from serving data that differs from the other members'. It refuses calls and ends open streams, except the services that

@@ -6,9 +6,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.internal.admission.FrontDoor;
-import io.jangada.server.internal.admission.MemberState;
-import io.jangada.server.internal.admission.OpenStreams;
+import io.jangada.server.admission.internal.FrontDoor;
+import io.jangada.server.admission.internal.MemberState;
+import io.jangada.server.admission.internal.OpenStreams;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

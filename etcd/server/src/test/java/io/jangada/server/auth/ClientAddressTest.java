@@ -10,7 +10,7 @@ import io.grpc.inprocess.AnonymousInProcessSocketAddress;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
-import io.jangada.server.internal.admission.CallPermit;
+import io.jangada.server.admission.internal.CallPermit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

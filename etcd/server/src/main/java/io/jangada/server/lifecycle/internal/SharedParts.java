@@ -2,10 +2,10 @@
 package io.jangada.server.lifecycle.internal;
 
 import io.jangada.raftnode.EventLoop;
+import io.jangada.server.admission.internal.Restrictions;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
-import io.jangada.server.internal.admission.Restrictions;
 import io.jangada.server.internal.scheduler.Capacities;
 import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.lifecycle.internal.ports.MemberTls;

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.internal.admission;
+package io.jangada.server.admission.internal;
 
 import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;

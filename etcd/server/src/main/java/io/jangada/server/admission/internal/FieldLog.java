@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.internal.admission;
+package io.jangada.server.admission.internal;
 
 import java.util.Arrays;
 import java.util.Map;

@@ -1,5 +1,5 @@
 /** The front door: it admits each call, and gives its handler a context. No API. */
 @NullMarked
-package io.jangada.server.internal.admission;
+package io.jangada.server.admission.internal;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.server.internal.admission;
+package io.jangada.server.admission.internal;
 
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -15,7 +15,6 @@ import io.jangada.server.internal.shared.text.Loggers;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A call that has passed the {@link FrontDoor}. It checks each request and response, and lets the member end the call.
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>gRPC's calls do not allow two threads, so a lock protects each step. What the service sends after the end is dropped. Thread-safe.
  */
 final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
-    private static final Logger LOGGER = LoggerFactory.getLogger(AdmittedCall.class);
+    private static final Logger LOGGER = Loggers.named("internal.admission.AdmittedCall");
 
     private final Admission admission;
     private final Permit permit;
