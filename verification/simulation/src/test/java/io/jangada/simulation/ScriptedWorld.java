@@ -11,7 +11,7 @@ import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotStatus;
-import io.jangada.server.internal.services.origin.Origin;
+import io.jangada.server.services.internal.origin.Origin;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.Trace;
 import io.jangada.simulation.internal.seed.Seeds;

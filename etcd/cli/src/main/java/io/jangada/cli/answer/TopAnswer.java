@@ -7,7 +7,7 @@ import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
 import io.jangada.cli.print.Table;
 import io.jangada.remote.internal.output.GoText;
-import io.jangada.server.internal.services.load.TopClients;
+import io.jangada.server.services.internal.load.TopClients;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package io.jangada.cli.doctor;
 
 import io.jangada.cli.doctor.Survey.Seen;
 import io.jangada.remote.internal.output.GoText;
-import io.jangada.server.internal.services.health.OriginFacts;
+import io.jangada.server.services.internal.health.OriginFacts;
 
 /**
  * Two members that follow different leaders. If a cluster was copied, both leaders may have the same ID. Immutable.

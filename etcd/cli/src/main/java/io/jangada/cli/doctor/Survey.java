@@ -5,7 +5,7 @@ import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.remote.internal.client.EtcdClient;
-import io.jangada.server.internal.services.health.Report;
+import io.jangada.server.services.internal.health.Report;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

@@ -14,13 +14,6 @@ class LoggerNamesTest {
     @ParameterizedTest
     @CsvSource({
         "admission.internal.AdmittedCall,            internal.admission.AdmittedCall",
-        "internal.services.duties.AutoCompactor,     AutoCompactor",
-        "internal.services.duties.QuotaGrace,        internal.duties.QuotaGrace",
-        "internal.services.health.Checkup,           internal.health.Checkup",
-        "internal.services.health.PeerTrials,        internal.health.PeerTrials",
-        "internal.services.health.Stored,            internal.health.Stored",
-        "internal.services.space.SpaceService,       internal.space.SpaceService",
-        "internal.services.writes.RequestAdmission,  internal.admission.RequestAdmission",
         "internal.shared.text.ScriptMessages,        internal.ScriptMessages",
         "lifecycle.internal.Ending,                  EtcdServer",
         "lifecycle.internal.RequestLoop,             RequestLoop",
@@ -28,7 +21,14 @@ class LoggerNamesTest {
         "lifecycle.internal.directory.DirectoryMove, DirectoryMove",
         "lifecycle.internal.directory.Quarantine,    Quarantine",
         "lifecycle.internal.ports.ClientPorts,       ClientPorts",
-        "lifecycle.internal.ports.Listening,         Listening"})
+        "lifecycle.internal.ports.Listening,         Listening",
+        "services.internal.duties.AutoCompactor,     AutoCompactor",
+        "services.internal.duties.QuotaGrace,        internal.duties.QuotaGrace",
+        "services.internal.health.Checkup,           internal.health.Checkup",
+        "services.internal.health.PeerTrials,        internal.health.PeerTrials",
+        "services.internal.health.Stored,            internal.health.Stored",
+        "services.internal.space.SpaceService,       internal.space.SpaceService",
+        "services.internal.writes.RequestAdmission,  internal.admission.RequestAdmission"})
     void loggerHasItsReleasedName(String type, String released) throws Exception {
         Field logger = Class.forName("io.jangada.server." + type)
                 .getDeclaredField("LOGGER");

@@ -48,9 +48,9 @@ import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.Passwords;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.services.writes.CallProposal;
 import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.writes.CallProposal;
 import java.util.function.Consumer;
 
 /** The Auth service. Changes of users and roles go through the log, with password hashes instead of passwords. Reads are linearizable. */

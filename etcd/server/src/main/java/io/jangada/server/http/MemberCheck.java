@@ -8,8 +8,8 @@ import io.jangada.mvcc.CorruptStoreException;
 import io.jangada.mvcc.ReadView;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Members;
-import io.jangada.server.internal.services.health.Readiness;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.health.Readiness;
 import java.util.List;
 import java.util.function.Consumer;
 

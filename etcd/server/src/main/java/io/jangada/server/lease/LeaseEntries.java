@@ -9,7 +9,7 @@ import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.trace.internal.LogListener;
-import io.jangada.server.internal.services.duties.LazyMember;
+import io.jangada.server.services.internal.duties.LazyMember;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

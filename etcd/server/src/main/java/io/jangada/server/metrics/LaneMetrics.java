@@ -2,7 +2,7 @@
 package io.jangada.server.metrics;
 
 import io.jangada.server.internal.scheduler.Load;
-import io.jangada.server.internal.services.load.LoadNames;
+import io.jangada.server.services.internal.load.LoadNames;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;

@@ -8,7 +8,7 @@ import io.jangada.raftnode.Member;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.apply.internal.AppliedRecord;
-import io.jangada.server.internal.services.OneVoter;
+import io.jangada.server.services.internal.OneVoter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -26,7 +26,7 @@ import io.jangada.server.concurrency.LockService;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Load;
 import io.jangada.server.internal.scheduler.Turn;
-import io.jangada.server.internal.services.writes.WriteCost;
+import io.jangada.server.services.internal.writes.WriteCost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -12,7 +12,7 @@ import io.jangada.api.internal.SpaceResponse;
 import io.jangada.cli.print.StandardError;
 import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.output.GoText;
-import io.jangada.server.internal.services.health.ReportService;
+import io.jangada.server.services.internal.health.ReportService;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -13,7 +13,7 @@ import io.jangada.cli.doctor.Survey;
 import io.jangada.remote.internal.client.EtcdClient;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
-import io.jangada.server.internal.services.health.Check;
+import io.jangada.server.services.internal.health.Check;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -27,7 +27,7 @@ import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.server.grpc.TraceService;
-import io.jangada.server.internal.services.health.ReportService;
+import io.jangada.server.services.internal.health.ReportService;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package io.jangada.remote.internal.identity;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupSource;
-import io.jangada.server.internal.services.origin.Origin;
+import io.jangada.server.services.internal.origin.Origin;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;

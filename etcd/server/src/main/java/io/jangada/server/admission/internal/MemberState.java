@@ -2,7 +2,7 @@
 package io.jangada.server.admission.internal;
 
 import io.jangada.api.internal.StandbyRecord;
-import io.jangada.server.internal.services.duties.LazyMember;
+import io.jangada.server.services.internal.duties.LazyMember;
 import java.util.concurrent.CompletableFuture;
 
 /** What the front door needs to know about its member. With the defaults, it refuses no call. Thread-safe; no method blocks. */

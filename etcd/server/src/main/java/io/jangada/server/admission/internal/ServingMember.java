@@ -3,8 +3,8 @@ package io.jangada.server.admission.internal;
 
 import io.jangada.api.internal.StandbyRecord;
 import io.jangada.server.auth.AuthStore;
-import io.jangada.server.internal.services.duties.LazyMember;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.duties.LazyMember;
 import java.util.concurrent.CompletableFuture;
 
 /** A running member, as its front door sees it. Thread-safe. */

@@ -22,7 +22,7 @@ import io.jangada.server.grpc.ClusterService;
 import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
 import io.jangada.server.grpc.MaintenanceService;
-import io.jangada.server.internal.services.StandbyService;
+import io.jangada.server.services.internal.standby.StandbyService;
 import io.jangada.server.watch.WatchService;
 
 /**

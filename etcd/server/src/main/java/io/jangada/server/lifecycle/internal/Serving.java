@@ -7,10 +7,10 @@ import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.services.duties.Publisher;
-import io.jangada.server.internal.services.health.Readiness;
 import io.jangada.server.internal.shared.text.Loggers;
 import io.jangada.server.internal.shared.text.ScriptMessages;
+import io.jangada.server.services.internal.duties.Publisher;
+import io.jangada.server.services.internal.health.Readiness;
 import java.time.Duration;
 
 /**

@@ -14,11 +14,11 @@ import io.jangada.server.cluster.ClusterVersion;
 import io.jangada.server.cluster.VoterPromotion;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.corruption.CorruptionChecker;
-import io.jangada.server.internal.services.duties.AutoCompactor;
-import io.jangada.server.internal.services.duties.QuotaGrace;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.duties.AutoCompactor;
+import io.jangada.server.services.internal.duties.QuotaGrace;
 import java.io.IOException;
 
 /** The third step of a start: the Raft group, and the work that a member does without clients. For the starting thread. */

@@ -5,7 +5,7 @@ import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.server.apply.Applier;
-import io.jangada.server.internal.services.origin.Origin;
+import io.jangada.server.services.internal.origin.Origin;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.wal.disk.MemoryDisk;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.jangada.server.lifecycle.internal.ports;
 
 import io.jangada.network.tcp.Admission;
 import io.jangada.raft.model.Bytes;
-import io.jangada.server.internal.services.origin.Origin;
 import io.jangada.server.internal.shared.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
+import io.jangada.server.services.internal.origin.Origin;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.random.RandomGenerator;

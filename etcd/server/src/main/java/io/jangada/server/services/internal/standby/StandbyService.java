@@ -1,0 +1,105 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.services.internal.standby;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.internal.StandbyChange;
+import io.jangada.api.internal.StandbyGrpc;
+import io.jangada.api.internal.StandbyQuery;
+import io.jangada.api.internal.StandbyState;
+import io.jangada.api.internal.Users;
+import io.jangada.mvcc.ReadView;
+import io.jangada.server.apply.Applier;
+import io.jangada.server.apply.internal.StoredStandby;
+import io.jangada.server.auth.AuthState;
+import io.jangada.server.auth.AuthStore;
+import io.jangada.server.config.TlsConfig;
+import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.shared.call.RequestContext;
+import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.origin.Origin;
+import io.jangada.server.services.internal.writes.CallProposal;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** The Standby service. Thread-safe. */
+public final class StandbyService extends StandbyGrpc.StandbyImplBase {
+    private final LocalMember member;
+    private final AuthStore auth;
+    private final Supplier<Origin> origin;
+    private final long run;
+
+    /** Serves {@code member}. */
+    public StandbyService(LocalMember member, AuthStore auth, Supplier<Origin> origin,
+            RandomGenerator random) {
+        this.member = member;
+        this.auth = auth;
+        this.origin = origin;
+        run = random.nextLong();
+    }
+
+    @Override
+    public void get(StandbyQuery query, StreamObserver<StandbyState> out) {
+        member.readIndex(RequestContext.of(out).carriedBy(() -> {
+            try (ReadView view = member.store().view()) {
+                if (Applier.version(view) < StoredStandby.FIRST_VERSION) {
+                    out.onError(Status.UNIMPLEMENTED
+                            .withDescription(
+                                    "jangada: a member runs an earlier release that does not support"
+                                            + " standby clusters: upgrade all members")
+                            .asRuntimeException());
+                    return;
+                }
+            }
+            out.onNext(state(query));
+            out.onCompleted();
+        }), error -> out.onError(error.exception()));
+    }
+
+    private StandbyState state(StandbyQuery query) {
+        AuthState now = auth.state();
+        Users.Builder users = Users.newBuilder().setEnabled(now.enabled())
+                .setRevision(now.revision());
+        if (query.getWithUsers()) {
+            users.addAllUsers(now.users().values()).addAllRoles(now.roles().values());
+        }
+        return StandbyState.newBuilder().setRecord(StoredStandby.of(member.store()))
+                .setRevision(member.store().revision())
+                .setRun(run).setUsers(users).setRequestBytesMax(member.config().maxRequestBytes())
+                .setOrigin(ByteString.copyFrom(origin.get().encode().asByteBuffer()))
+                .setIgnoresCertificateUsers(
+                        member.config().tls().users() != TlsConfig.CertificateUse.USER)
+                .build();
+    }
+
+    @Override
+    public void change(StandbyChange change, StreamObserver<StandbyState> out) {
+        if (exceedsQuota(change)) {
+            out.onError(EtcdError.NO_SPACE.exception()); // No alarm is needed: a standby has no other writers.
+            return;
+        }
+        CallProposal.begin(member, RequestContext.of(out),
+                InternalRaftRequest.newBuilder().setStandby(change).build(),
+                new LocalMember.Answer() {
+                    @Override
+                    public void done(MessageLite response, long revision) {
+                        out.onNext((StandbyState) response);
+                        out.onCompleted();
+                    }
+
+                    @Override
+                    public void failed(EtcdError error) {
+                        out.onError(error.exception());
+                    }
+                });
+    }
+
+    private boolean exceedsQuota(StandbyChange change) {
+        long quotaBytes = member.config().quotaBackendBytes();
+        return (change.hasReplay() || change.getFill().getRowsCount() > 0) && quotaBytes > 0
+                && member.store().dbSizeInUseBytes() + change.getSerializedSize() > quotaBytes;
+    }
+}
