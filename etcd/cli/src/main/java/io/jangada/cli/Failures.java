@@ -5,7 +5,7 @@ import io.jangada.cli.command.MigrateCommand;
 import io.jangada.cli.print.StandardError;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;

@@ -19,7 +19,7 @@ import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.TracingConfig;
-import io.jangada.server.internal.shared.text.ScriptMessages;
+import io.jangada.server.internal.text.ScriptMessages;
 import io.jangada.server.lifecycle.internal.restore.ForcedCluster;
 import io.jangada.server.trace.Sampler;
 import java.security.Security;

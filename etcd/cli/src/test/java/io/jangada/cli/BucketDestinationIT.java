@@ -11,7 +11,7 @@ import io.jangada.harness.Polling;
 import io.jangada.remote.internal.chain.ChainFiles;
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.reader.Progress;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.mvcc.backend.BackendException;
 import io.jangada.mvcc.backend.CorruptBackendException;
 import io.jangada.raft.model.Bytes;
-import io.jangada.server.internal.shared.text.StartErrors;
+import io.jangada.server.internal.text.StartErrors;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;

@@ -3,8 +3,8 @@ package io.jangada.server;
 
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.internal.scheduler.Ticket;
-import io.jangada.server.internal.shared.call.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.wire.internal.MessageTable;
-import io.jangada.server.internal.shared.protocol.ServerQuestion;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ package io.jangada.archtest;
 import io.jangada.client.internal.Frames;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.wire.internal.MessageTable;
-import io.jangada.server.internal.shared.protocol.ServerQuestion;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;

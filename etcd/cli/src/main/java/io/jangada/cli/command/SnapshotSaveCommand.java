@@ -15,7 +15,7 @@ import io.jangada.server.StartException;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import io.jangada.server.lifecycle.internal.restore.MemberExport;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -12,7 +12,7 @@ import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.TlsSide;
 import io.jangada.server.config.TracingConfig;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import io.jangada.server.lifecycle.internal.StartRehearsal;
 import io.jangada.server.services.internal.health.CertificateRule;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.spi.ContextAware;
 import io.jangada.server.config.LogRotation;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

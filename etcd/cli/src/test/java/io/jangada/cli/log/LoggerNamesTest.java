@@ -14,7 +14,7 @@ class LoggerNamesTest {
     @ParameterizedTest
     @CsvSource({
         "admission.internal.AdmittedCall,            internal.admission.AdmittedCall",
-        "internal.shared.text.ScriptMessages,        internal.ScriptMessages",
+        "internal.text.ScriptMessages,               internal.ScriptMessages",
         "lifecycle.internal.Ending,                  EtcdServer",
         "lifecycle.internal.RequestLoop,             RequestLoop",
         "lifecycle.internal.directory.DataDirectory, EtcdServer",

@@ -12,7 +12,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeResponse;
-import io.jangada.server.internal.shared.call.WholeAnswers;
+import io.jangada.server.answer.internal.WholeAnswers;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;

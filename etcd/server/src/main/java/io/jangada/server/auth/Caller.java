@@ -2,7 +2,7 @@
 package io.jangada.server.auth;
 
 import io.jangada.api.etcd.RequestHeader;
-import io.jangada.server.internal.shared.call.RequestContext;
+import io.jangada.server.call.internal.RequestContext;
 
 /**
  * The user for whom a request is carried out. It travels in the request's context, and in the header of its log entry. Immutable.

@@ -8,7 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.jangada.server.admission.internal.CallPermit;
-import io.jangada.server.internal.shared.call.RequestContext;
+import io.jangada.server.call.internal.RequestContext;
 import java.net.SocketAddress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.jangada.server.auth;
 
 import io.grpc.Metadata;
 import io.jangada.server.admission.internal.CallPermit;
-import io.jangada.server.internal.shared.call.RequestContext;
+import io.jangada.server.call.internal.RequestContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

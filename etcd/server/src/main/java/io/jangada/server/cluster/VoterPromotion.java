@@ -8,7 +8,7 @@ import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Members;
-import io.jangada.server.internal.shared.time.TimerGrid;
+import io.jangada.server.internal.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;

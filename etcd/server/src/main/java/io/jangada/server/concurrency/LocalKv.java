@@ -10,9 +10,9 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
-import io.jangada.server.internal.shared.call.RequestContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

@@ -5,9 +5,9 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
-import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 
 /**

@@ -13,7 +13,7 @@ import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.apply.Members;
-import io.jangada.server.internal.shared.protocol.ServerQuestion;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.leader.LeaderCalls.Peers;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.Versions;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.time.TimerGrid;
+import io.jangada.server.internal.time.TimerGrid;
 import io.jangada.server.leader.LeaderCalls.Peers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;

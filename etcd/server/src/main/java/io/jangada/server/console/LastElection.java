@@ -10,7 +10,7 @@ import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.trace.internal.ElectionStep;
 import io.jangada.raftnode.trace.internal.Inside;
-import io.jangada.server.internal.shared.protocol.ServerQuestion;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.leader.LeaderCalls.Peers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.internal.Step;

@@ -3,9 +3,9 @@ package io.jangada.server.grpc;
 
 import com.google.protobuf.Message;
 import io.jangada.server.answer.LongAnswers;
+import io.jangada.server.call.internal.AnswerStream;
+import io.jangada.server.call.internal.compat.Placeholders;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.call.AnswerStream;
-import io.jangada.server.internal.transport.compat.Placeholders;
 import io.jangada.server.member.LocalMember;
 import java.util.LinkedHashSet;
 import java.util.List;

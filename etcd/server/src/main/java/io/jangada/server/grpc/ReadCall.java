@@ -6,9 +6,9 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.backend.NotInMemoryException;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RequestRejected;
+import io.jangada.server.call.internal.CacheMisses;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
-import io.jangada.server.internal.shared.call.CacheMisses;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -3,11 +3,11 @@ package io.jangada.server.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.jangada.server.answer.internal.WholeAnswers;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Ticket;
-import io.jangada.server.internal.shared.call.RequestContext;
-import io.jangada.server.internal.shared.call.WholeAnswers;
 import io.jangada.server.member.LocalMember;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Executor;

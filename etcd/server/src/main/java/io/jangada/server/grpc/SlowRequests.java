@@ -9,7 +9,7 @@ import io.jangada.server.admission.internal.FrontDoor;
 import io.jangada.server.admission.internal.MemberState;
 import io.jangada.server.admission.internal.OpenStreams;
 import io.jangada.server.admission.internal.RequestTimer;
-import io.jangada.server.internal.shared.call.Permit;
+import io.jangada.server.call.internal.Permit;
 import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.jangada.server.grpc;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -3,8 +3,8 @@ package io.jangada.server.http;
 
 import io.jangada.network.tls.CertificateNames;
 import io.jangada.server.config.ConsoleMode;
-import io.jangada.server.internal.shared.methods.ApiMethod;
-import io.jangada.server.internal.shared.methods.MethodTable;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.X509Certificate;

@@ -12,7 +12,7 @@ import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.lock.LockGrpc;
-import io.jangada.server.internal.shared.methods.MethodTable;
+import io.jangada.server.internal.methods.MethodTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.jangada.server.leader;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.server.cluster.ClusterChange;
-import io.jangada.server.internal.shared.protocol.ServerQuestion;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import java.util.Optional;
 
 /**

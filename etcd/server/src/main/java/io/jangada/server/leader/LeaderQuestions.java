@@ -6,7 +6,7 @@ import io.jangada.api.membership.RaftAttributes;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.cluster.ClusterChange;
 import io.jangada.server.cluster.PeerUrls;
-import io.jangada.server.internal.shared.protocol.ServerQuestion;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.leader.LeaderQuestion.Change;
 import java.util.Optional;
 

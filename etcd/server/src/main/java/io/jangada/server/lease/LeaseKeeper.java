@@ -10,7 +10,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.apply.internal.RevocationMarks;
-import io.jangada.server.internal.shared.time.TimerGrid;
+import io.jangada.server.internal.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.HashSet;

@@ -3,7 +3,7 @@ package io.jangada.server.trace;
 
 import com.google.gson.Gson;
 import com.google.gson.stream.JsonWriter;
-import io.jangada.server.internal.shared.text.JsonOutput;
+import io.jangada.server.internal.text.JsonOutput;
 import java.io.IOException;
 import java.util.List;
 

@@ -10,7 +10,7 @@ import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.auth.AccessGuard;
-import io.jangada.server.internal.shared.call.RequestContext;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.member.LocalMember;
 
 /** The Watch service. Each call is one stream with any number of watchers, which run on the watch loop. */

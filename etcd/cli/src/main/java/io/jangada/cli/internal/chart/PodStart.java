@@ -7,7 +7,7 @@ import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import io.jangada.server.lifecycle.internal.StartRehearsal;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import java.io.File;

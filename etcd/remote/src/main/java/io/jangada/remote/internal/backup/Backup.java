@@ -18,7 +18,7 @@ import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.NeedsSnapshot;
 import io.jangada.remote.internal.reader.Retries;
 import io.jangada.remote.internal.reader.Side;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

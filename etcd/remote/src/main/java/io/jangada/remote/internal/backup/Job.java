@@ -7,7 +7,7 @@ import io.jangada.remote.internal.history.ComparisonRetries;
 import io.jangada.remote.internal.history.HistoryProof;
 import io.jangada.remote.internal.reader.Calls;
 import io.jangada.remote.internal.reader.Side;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

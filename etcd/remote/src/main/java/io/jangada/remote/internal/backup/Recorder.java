@@ -13,7 +13,7 @@ import io.jangada.remote.internal.history.Witness;
 import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.Tail;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package io.jangada.remote.internal.chain;
 
 import io.jangada.remote.internal.destination.Destination;
 import io.jangada.remote.internal.destination.UnreadableFileException;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;

@@ -20,7 +20,7 @@ import io.jangada.remote.internal.reader.KeyPages;
 import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.reader.Tail;
 import io.jangada.remote.internal.reader.UserReader;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -14,7 +14,7 @@ import io.jangada.remote.internal.restore.Catalog;
 import io.jangada.remote.internal.restore.Moment;
 import io.jangada.remote.internal.restore.Moments;
 import io.jangada.remote.internal.restore.PastState;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.jangada.remote.internal.output;
 
 import com.google.protobuf.ByteString;
 import io.jangada.server.config.GoDuration;
-import io.jangada.server.internal.shared.text.ByteSizes;
+import io.jangada.server.internal.text.ByteSizes;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

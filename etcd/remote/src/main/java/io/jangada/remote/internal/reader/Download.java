@@ -6,7 +6,7 @@ import io.grpc.CallOptions;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.backup.internal.SnapshotContent;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;

@@ -6,7 +6,7 @@ import io.jangada.remote.internal.chain.DamagedFileException;
 import io.jangada.remote.internal.chain.FileName;
 import io.jangada.remote.internal.chain.FileName.Kind;
 import io.jangada.remote.internal.identity.Kinship;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -18,7 +18,7 @@ import io.jangada.remote.internal.restore.Coverage;
 import io.jangada.remote.internal.restore.Moment;
 import io.jangada.remote.internal.restore.Moments;
 import io.jangada.remote.internal.restore.PastState;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

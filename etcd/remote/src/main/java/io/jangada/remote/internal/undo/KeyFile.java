@@ -5,7 +5,7 @@ import io.jangada.api.mvcc.KeyValue;
 import io.jangada.remote.internal.history.KeyDigest;
 import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.reader.TempFiles;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.methods.ApiMethod;
+import io.jangada.server.internal.methods.ApiMethod;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -7,14 +7,14 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.jangada.server.call.internal.AmbientListener;
+import io.jangada.server.call.internal.Handler;
+import io.jangada.server.call.internal.Permit;
+import io.jangada.server.call.internal.RequestContext;
+import io.jangada.server.call.internal.Timing;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.call.AmbientListener;
-import io.jangada.server.internal.shared.call.Handler;
-import io.jangada.server.internal.shared.call.Permit;
-import io.jangada.server.internal.shared.call.RequestContext;
-import io.jangada.server.internal.shared.call.Timing;
-import io.jangada.server.internal.shared.methods.ApiMethod;
-import io.jangada.server.internal.shared.methods.MethodTable;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 
 /**
  * Admits the calls of gRPC, the JSON API, web sockets and the console (ADR 40). It decides whether a call runs; the scheduler decides when.

@@ -9,7 +9,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.jangada.api.membership.Member;
 import io.jangada.raft.model.EntryId;
 import io.jangada.server.backup.StoredCluster;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;

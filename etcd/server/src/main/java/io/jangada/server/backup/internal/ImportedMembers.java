@@ -4,7 +4,7 @@ package io.jangada.server.backup.internal;
 import io.jangada.api.membership.Member;
 import io.jangada.server.backup.SnapshotRefusedException;
 import io.jangada.server.backup.StoredCluster;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

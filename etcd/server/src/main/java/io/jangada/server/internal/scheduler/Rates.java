@@ -3,8 +3,8 @@ package io.jangada.server.internal.scheduler;
 
 import io.grpc.MethodDescriptor;
 import io.jangada.server.config.ClientLimits;
-import io.jangada.server.internal.shared.methods.ApiMethod;
-import io.jangada.server.internal.shared.methods.MethodTable;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.jangada.server.auth.CertificateUser;
-import io.jangada.server.internal.shared.call.CacheMisses;
+import io.jangada.server.call.internal.CacheMisses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

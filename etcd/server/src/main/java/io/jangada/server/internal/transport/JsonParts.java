@@ -6,7 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import io.grpc.Status;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.internal.scheduler.Turn;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.EventExecutor;

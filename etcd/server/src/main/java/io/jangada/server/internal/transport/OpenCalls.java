@@ -2,8 +2,8 @@
 package io.jangada.server.internal.transport;
 
 import io.grpc.MethodDescriptor;
-import io.jangada.server.internal.shared.methods.ApiMethod;
-import io.jangada.server.internal.shared.methods.MethodTable;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;

@@ -12,7 +12,7 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.config.CompactionPace;
 import io.jangada.server.corruption.CorruptionChecker;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.metrics.StoreMetrics;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.internal.scheduler.Scheduler;
-import io.jangada.server.internal.shared.text.StartErrors;
+import io.jangada.server.internal.text.StartErrors;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.lifecycle.internal.ports.ClientPorts;
 import io.jangada.server.lifecycle.internal.ports.PeerKeys;

@@ -21,7 +21,7 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.PeerUrlsFile;
 import io.jangada.server.lifecycle.internal.directory.Quarantine;

@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal;
 
-import static io.jangada.server.internal.shared.call.Handler.bidirectional;
-import static io.jangada.server.internal.shared.call.Handler.streaming;
-import static io.jangada.server.internal.shared.call.Handler.unary;
+import static io.jangada.server.call.internal.Handler.bidirectional;
+import static io.jangada.server.call.internal.Handler.streaming;
+import static io.jangada.server.call.internal.Handler.unary;
 
 import io.grpc.ServerServiceDefinition;
 import io.jangada.api.election.ElectionGrpc;

@@ -6,7 +6,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.RaftObserver;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.metrics.ServerMetrics;
 import java.util.Optional;

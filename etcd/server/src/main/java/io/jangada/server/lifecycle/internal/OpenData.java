@@ -12,7 +12,7 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.TimedMachine;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.shared.text.ScriptMessages;
+import io.jangada.server.internal.text.ScriptMessages;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.EmptyState;
 import io.jangada.server.lifecycle.internal.directory.Quarantine;

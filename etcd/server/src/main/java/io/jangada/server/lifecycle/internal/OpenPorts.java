@@ -9,7 +9,7 @@ import io.jangada.server.console.Console;
 import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.http.LocalChannel;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.internal.transport.ClientChannels;
 import io.jangada.server.lifecycle.internal.ports.ClientPorts;
 import io.jangada.server.metrics.ServerMetrics;

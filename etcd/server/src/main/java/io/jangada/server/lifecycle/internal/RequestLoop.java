@@ -2,7 +2,7 @@
 package io.jangada.server.lifecycle.internal;
 
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import org.slf4j.Logger;
 
 /**

@@ -10,7 +10,7 @@ import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.console.Console;
-import io.jangada.server.internal.shared.protocol.ServerQuestionHandler;
+import io.jangada.server.internal.protocol.ServerQuestionHandler;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.member.LocalMember;

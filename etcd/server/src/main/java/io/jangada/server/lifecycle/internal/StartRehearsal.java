@@ -5,7 +5,7 @@ import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tcp.TcpRuntime;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.shared.text.StartErrors;
+import io.jangada.server.internal.text.StartErrors;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.DirectoryMove;
 import io.jangada.server.lifecycle.internal.ports.MemberTls;

@@ -14,7 +14,7 @@ import io.jangada.server.StartException;
 import io.jangada.server.admission.internal.Restrictions;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.UnknownVersionException;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.Quarantine;
 import io.jangada.server.lifecycle.internal.directory.Quarantine.Step;

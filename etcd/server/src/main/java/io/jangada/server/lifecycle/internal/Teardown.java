@@ -2,7 +2,7 @@
 package io.jangada.server.lifecycle.internal;
 
 import io.jangada.raftnode.RaftHost;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

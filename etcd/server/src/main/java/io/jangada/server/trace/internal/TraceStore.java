@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.trace.internal;
 
-import io.jangada.server.internal.shared.methods.ApiMethod;
-import io.jangada.server.internal.shared.methods.MethodTable;
+import io.jangada.server.internal.methods.ApiMethod;
+import io.jangada.server.internal.methods.MethodTable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -20,7 +20,7 @@ import io.jangada.server.VirtualPair;
 import io.jangada.server.auth.AuthOutcome;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.methods.MethodTable;
+import io.jangada.server.internal.methods.MethodTable;
 import io.jangada.server.services.internal.duties.LazyMember;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -4,7 +4,7 @@ package io.jangada.simulation.internal.world;
 import io.jangada.raftnode.NewerVersionException;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
-import io.jangada.server.internal.shared.text.StartErrors;
+import io.jangada.server.internal.text.StartErrors;
 import io.jangada.simulation.internal.check.Invariants;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.kit.MemberLoops;

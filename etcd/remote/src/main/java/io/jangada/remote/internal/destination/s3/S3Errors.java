@@ -6,7 +6,7 @@ import com.google.common.base.Throwables;
 import io.jangada.remote.internal.destination.DestinationFullException;
 import io.jangada.remote.internal.destination.UnreadableFileException;
 import io.jangada.remote.internal.output.TerminalText;
-import io.jangada.server.internal.shared.text.FileErrors;
+import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;

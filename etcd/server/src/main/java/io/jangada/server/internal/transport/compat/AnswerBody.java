@@ -3,7 +3,7 @@ package io.jangada.server.internal.transport.compat;
 
 import com.google.protobuf.ByteString;
 import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.internal.shared.call.AnswerStream;
+import io.jangada.server.call.internal.AnswerStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;

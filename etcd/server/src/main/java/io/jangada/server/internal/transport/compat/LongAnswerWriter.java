@@ -3,7 +3,7 @@ package io.jangada.server.internal.transport.compat;
 
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.internal.shared.call.AnswerStream;
+import io.jangada.server.call.internal.AnswerStream;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;

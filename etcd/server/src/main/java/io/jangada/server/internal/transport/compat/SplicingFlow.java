@@ -2,7 +2,7 @@
 package io.jangada.server.internal.transport.compat;
 
 import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.internal.shared.call.AnswerStream;
+import io.jangada.server.call.internal.AnswerStream;
 import io.jangada.server.internal.transport.ForwardingFlow;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2Error;

@@ -11,7 +11,7 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.Members;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.shared.text.StartErrors;
+import io.jangada.server.internal.text.StartErrors;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import io.jangada.server.http.ConnectionLimit;
 import io.jangada.server.http.HttpListener;
 import io.jangada.server.http.HttpPipeline;
 import io.jangada.server.http.HttpSite;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.internal.transport.ClientChannels;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;

@@ -3,7 +3,7 @@ package io.jangada.server.lifecycle.internal.ports;
 
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.server.config.ServerUrl;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;

@@ -3,7 +3,7 @@ package io.jangada.server.lifecycle.internal.ports;
 
 import io.jangada.network.tcp.Admission;
 import io.jangada.raft.model.Bytes;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.services.internal.origin.Origin;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.jangada.network.tls.TlsClient;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.Objects;

@@ -6,7 +6,7 @@ import io.jangada.network.tcp.Admission;
 import io.jangada.network.tcp.internal.PeerEncryption;
 import io.jangada.network.tcp.internal.PeerHooks;
 import io.jangada.raft.model.Bytes;
-import io.jangada.server.internal.shared.text.ScriptMessages;
+import io.jangada.server.internal.text.ScriptMessages;
 import io.jangada.server.member.LocalMember;
 import io.netty.channel.ChannelHandler;
 import java.time.InstantSource;

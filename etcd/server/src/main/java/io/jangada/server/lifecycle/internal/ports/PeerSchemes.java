@@ -6,7 +6,7 @@ import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.PeerUrlsFile;
 import io.jangada.server.lifecycle.internal.directory.PeerUrlsFile.Content;
 import java.io.IOException;

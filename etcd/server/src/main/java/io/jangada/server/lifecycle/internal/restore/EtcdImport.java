@@ -7,7 +7,7 @@ import io.jangada.server.StartException;
 import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.DirectoryMove;
 import io.jangada.server.lifecycle.internal.directory.RenameLock;

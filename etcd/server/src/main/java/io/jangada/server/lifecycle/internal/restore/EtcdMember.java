@@ -27,7 +27,7 @@ import io.jangada.server.backup.internal.ImportedMembers;
 import io.jangada.server.backup.internal.KnownMembers;
 import io.jangada.server.backup.internal.UnknownMembersException;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.shared.text.StartErrors;
+import io.jangada.server.internal.text.StartErrors;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.services.internal.origin.Origin;
 import io.jangada.wal.SnapshotMark;

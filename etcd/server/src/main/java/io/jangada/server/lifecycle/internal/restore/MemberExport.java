@@ -14,7 +14,7 @@ import io.jangada.server.apply.internal.UnknownVersionException;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.shared.text.StartErrors;
+import io.jangada.server.internal.text.StartErrors;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.EmptyState;
 import io.jangada.server.lifecycle.internal.directory.Quarantine;

@@ -10,7 +10,7 @@ import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.shared.text.StartErrors;
+import io.jangada.server.internal.text.StartErrors;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.DirectoryMove;
 import io.jangada.server.lifecycle.internal.directory.RenameLock;

@@ -9,7 +9,7 @@ import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.AutoCompaction;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.ArrayDeque;

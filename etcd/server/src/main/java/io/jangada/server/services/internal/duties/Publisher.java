@@ -12,7 +12,7 @@ import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.time.TimerGrid;
+import io.jangada.server.internal.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 

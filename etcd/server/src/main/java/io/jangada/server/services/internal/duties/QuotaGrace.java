@@ -10,7 +10,7 @@ import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.GraceRecord;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.health;
 
-import io.jangada.server.internal.shared.text.ByteSizes;
+import io.jangada.server.internal.text.ByteSizes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

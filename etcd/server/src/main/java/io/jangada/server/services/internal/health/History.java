@@ -2,7 +2,7 @@
 package io.jangada.server.services.internal.health;
 
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.server.internal.shared.time.TimerGrid;
+import io.jangada.server.internal.time.TimerGrid;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

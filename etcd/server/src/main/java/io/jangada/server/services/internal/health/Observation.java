@@ -8,7 +8,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.internal.scheduler.Scheduler;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.health.QuorumFacts.Split;
 import io.jangada.server.services.internal.health.QuorumFacts.Vote;

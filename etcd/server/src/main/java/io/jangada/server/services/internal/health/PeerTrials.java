@@ -5,7 +5,7 @@ import io.jangada.network.Network;
 import io.jangada.network.PeerStats;
 import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

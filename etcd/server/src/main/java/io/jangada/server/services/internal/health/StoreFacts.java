@@ -4,7 +4,7 @@ package io.jangada.server.services.internal.health;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.server.apply.internal.Fences;
-import io.jangada.server.internal.shared.text.ByteSizes;
+import io.jangada.server.internal.text.ByteSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.AuthStore;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.duties.QuotaGrace;
 import java.io.File;

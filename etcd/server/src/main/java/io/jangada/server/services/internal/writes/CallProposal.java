@@ -3,8 +3,8 @@ package io.jangada.server.services.internal.writes;
 
 import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 
 /** A proposal for a client's call. It carries the context to the member, which records the proposal in the call's timeline. Immutable. */

@@ -5,7 +5,7 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.EntryMemory;
-import io.jangada.server.internal.shared.text.Loggers;
+import io.jangada.server.internal.text.Loggers;
 import java.util.Comparator;
 import org.slf4j.Logger;
 

@@ -7,8 +7,8 @@ import io.jangada.api.etcd.LeaseRevokePart;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.LeaseRevokeResponse;
 import io.jangada.api.etcd.TxnResponse;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.shared.call.RequestContext;
 import io.jangada.server.member.LocalMember;
 
 /**

@@ -1,0 +1,5 @@
+/** The table of the methods that clients can call. No API. */
+@NullMarked
+package io.jangada.server.internal.methods;
+
+import org.jspecify.annotations.NullMarked;

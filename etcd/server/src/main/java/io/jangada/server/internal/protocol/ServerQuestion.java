@@ -1,0 +1,148 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.protocol;
+
+import static io.jangada.raftnode.wire.internal.ProtocolVersion.V2;
+import static io.jangada.raftnode.wire.internal.ProtocolVersion.V3;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.jangada.api.membership.Member;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.wire.internal.FieldReader;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import io.jangada.raftnode.wire.internal.MalformedFieldException;
+import io.jangada.raftnode.wire.internal.MessageTable;
+import io.jangada.raftnode.wire.internal.MessageTable.Kind;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The body of a question that one server asks another with {@code RaftHost.ask}. The server is an application of the library, which knows
+ * nothing of leases or the console. So these bodies are no kinds of the library's {@code PeerMessage}, but they follow its rules. Immutable.
+ *
+ * <p>To add a question, add a record and its row in {@link Tags}, a case in {@link ServerQuestionHandler}, and a row in docs/internals/protocol.md.
+ * An older server does not answer it.
+ */
+public sealed interface ServerQuestion {
+    /** The tag of each kind, and the first version that knows it. */
+    final class Tags {
+
+        public static final MessageTable<ServerQuestion> TABLE = new MessageTable<>(Set.of(),
+                List.of(
+                        new Kind<>(1, V2, RenewLease.class, in -> new RenewLease(in.int64())),
+                        new Kind<>(2, V2, LeaseTimeLeft.class, in -> new LeaseTimeLeft(in.int64())),
+                        new Kind<>(3, V2, RemoveMember.class, in -> new RemoveMember(in.int64())),
+                        new Kind<>(4, V2, PromoteMember.class, in -> new PromoteMember(in.int64())),
+                        new Kind<>(5, V2, AddMember.class, in -> new AddMember(readMember(in))),
+                        new Kind<>(6, V2, UpdateMember.class,
+                                in -> new UpdateMember(readMember(in))),
+                        new Kind<>(64, V2, TraceSteps.class, TraceSteps::read),
+                        new Kind<>(67, V2, Figures.class, in -> new Figures()),
+                        new Kind<>(69, V3, ElectionSteps.class, in -> new ElectionSteps())));
+
+        private Tags() {}
+    }
+
+    /** Decodes a question; empty if its tag is unknown or a field is malformed. */
+    static Optional<ServerQuestion> decode(Bytes bytes) {
+        return Tags.TABLE.decode(bytes);
+    }
+
+    /** The tag and the fields. */
+    default Bytes encode() {
+        return Tags.TABLE.encode(this, this::write);
+    }
+
+    /** Writes the fields, without the tag. */
+    void write(FieldWriter out);
+
+    /** A {@code LeaderQuestion} on the wire; its answer is a {@code LeaderAnswer}. Those two types are released, and take no new kinds. */
+    sealed interface ForLeader extends ServerQuestion {}
+
+    /** Renews a lease. */
+    record RenewLease(long lease) implements ForLeader {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(lease);
+        }
+    }
+
+    /** Asks for the remaining time of a lease. */
+    record LeaseTimeLeft(long lease) implements ForLeader {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(lease);
+        }
+    }
+
+    /** Removes a member from the cluster. */
+    record RemoveMember(long id) implements ForLeader {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(id);
+        }
+    }
+
+    /** Makes a learner a voter. */
+    record PromoteMember(long id) implements ForLeader {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(id);
+        }
+    }
+
+    /** Adds a member with this ID, these peer URLs and this role. */
+    record AddMember(Member member) implements ForLeader {
+        @Override
+        public void write(FieldWriter out) {
+            out.bytes(Bytes.wrap(member.toByteArray()));
+        }
+    }
+
+    /** Replaces a member's peer URLs. */
+    record UpdateMember(Member member) implements ForLeader {
+        @Override
+        public void write(FieldWriter out) {
+            out.bytes(Bytes.wrap(member.toByteArray()));
+        }
+    }
+
+    /**
+     * Asks for the steps that the receiver has recorded of one request. {@link PeerSteps} encodes the answer.
+     *
+     * @param isRead whether the request is a read; otherwise it is a proposal
+     * @param at the number of the read, or the index of the entry
+     * @param ageNanos the time since the request arrived at the sender
+     */
+    record TraceSteps(boolean isRead, long at, long ageNanos) implements ServerQuestion {
+        @Override
+        public void write(FieldWriter out) {
+            out.flag(isRead).int64(at).int64(ageNanos);
+        }
+
+        private static TraceSteps read(FieldReader in) {
+            return new TraceSteps(in.flag(), in.int64(), in.int64());
+        }
+    }
+
+    /** Asks for the figures that the console shows of the receiver. The answer is a JSON object. */
+    record Figures() implements ServerQuestion {
+        @Override
+        public void write(FieldWriter out) {}
+    }
+
+    /** Asks for the receiver's steps in the latest elections. The answer is a JSON array of {@code ElectionStep}s. */
+    record ElectionSteps() implements ServerQuestion {
+        @Override
+        public void write(FieldWriter out) {}
+    }
+
+    private static Member readMember(FieldReader in) {
+        try {
+            return Member.parseFrom(in.rest().asByteBuffer());
+        } catch (InvalidProtocolBufferException e) {
+            throw new MalformedFieldException(
+                    "a peer sent a malformed member record, which is not valid protobuf", e);
+        }
+    }
+}

@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** A call's context, which each layer passes to the next. Begin to read at {@code RequestContext}. No API. */
-@NullMarked
-package io.jangada.server.internal.shared.call;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The table of the methods that clients can call. No API. */
-@NullMarked
-package io.jangada.server.internal.shared.methods;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Text for operators and their scripts: logger names, log messages, error lines and sizes. No API. */
-@NullMarked
-package io.jangada.server.internal.shared.text;
-
-import org.jspecify.annotations.NullMarked;

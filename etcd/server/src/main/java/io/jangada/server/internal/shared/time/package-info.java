@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The schedule of periodic checks. Not API. */
-@NullMarked
-package io.jangada.server.internal.shared.time;
-
-import org.jspecify.annotations.NullMarked;

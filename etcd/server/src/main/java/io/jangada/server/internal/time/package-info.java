@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** The schedule of periodic checks. Not API. */
+@NullMarked
+package io.jangada.server.internal.time;
+
+import org.jspecify.annotations.NullMarked;
