@@ -28,7 +28,10 @@ class LoggerNamesTest {
         "services.internal.health.PeerTrials,        internal.health.PeerTrials",
         "services.internal.health.Stored,            internal.health.Stored",
         "services.internal.space.SpaceService,       internal.space.SpaceService",
-        "services.internal.writes.RequestAdmission,  internal.admission.RequestAdmission"})
+        "services.internal.writes.RequestAdmission,  internal.admission.RequestAdmission",
+        "transport.internal.calls.Http2Call,         internal.transport.Http2Call",
+        "transport.internal.calls.JsonParts,         internal.transport.JsonParts",
+        "transport.internal.calls.ServedCall,        internal.transport.ServedCall"})
     void loggerHasItsReleasedName(String type, String released) throws Exception {
         Field logger = Class.forName("io.jangada.server." + type)
                 .getDeclaredField("LOGGER");

@@ -2,7 +2,7 @@
 package io.jangada.server.http;
 
 import io.jangada.network.internal.ChannelTimers;
-import io.jangada.server.internal.transport.OpenCalls;
+import io.jangada.server.transport.internal.calls.OpenCalls;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

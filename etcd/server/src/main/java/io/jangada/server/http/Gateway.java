@@ -3,9 +3,9 @@ package io.jangada.server.http;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.jangada.server.internal.transport.CallHeaders;
-import io.jangada.server.internal.transport.LocalCall;
-import io.jangada.server.internal.transport.OpenCalls;
+import io.jangada.server.transport.internal.calls.CallHeaders;
+import io.jangada.server.transport.internal.calls.LocalCall;
+import io.jangada.server.transport.internal.calls.OpenCalls;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.jangada.server.internal.methods.MethodTable;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.scheduler.Turn;
-import io.jangada.server.internal.transport.LocalCall;
+import io.jangada.server.transport.internal.calls.LocalCall;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.jangada.server.internal.transport.JsonPrinter;
+import io.jangada.server.transport.internal.calls.JsonPrinter;
 import java.nio.charset.StandardCharsets;
 
 /**

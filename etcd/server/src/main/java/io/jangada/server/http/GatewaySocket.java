@@ -2,8 +2,8 @@
 package io.jangada.server.http;
 
 import io.grpc.Status;
-import io.jangada.server.internal.transport.JsonSink;
-import io.jangada.server.internal.transport.LocalCall;
+import io.jangada.server.transport.internal.calls.JsonSink;
+import io.jangada.server.transport.internal.calls.LocalCall;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

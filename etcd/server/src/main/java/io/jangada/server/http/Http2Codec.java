@@ -2,7 +2,7 @@
 package io.jangada.server.http;
 
 import io.jangada.server.config.ClientLimits;
-import io.jangada.server.internal.transport.ConnectionErrors;
+import io.jangada.server.transport.internal.calls.ConnectionErrors;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;

@@ -2,7 +2,7 @@
 package io.jangada.server.http;
 
 import io.jangada.server.internal.scheduler.Ticket;
-import io.jangada.server.internal.transport.CallHeaders;
+import io.jangada.server.transport.internal.calls.CallHeaders;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

@@ -2,8 +2,8 @@
 package io.jangada.server.http;
 
 import io.jangada.server.config.ClientLimits;
-import io.jangada.server.internal.transport.Http2Calls;
-import io.jangada.server.internal.transport.Services;
+import io.jangada.server.transport.internal.calls.Http2Calls;
+import io.jangada.server.transport.internal.calls.Services;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;

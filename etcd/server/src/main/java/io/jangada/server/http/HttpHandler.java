@@ -4,8 +4,8 @@ package io.jangada.server.http;
 import static io.jangada.raft.internal.Arithmetic.clamp;
 
 import io.jangada.network.internal.ChannelTimers;
-import io.jangada.server.internal.transport.ClientChannel;
-import io.jangada.server.internal.transport.ConnectionErrors;
+import io.jangada.server.transport.internal.calls.ClientChannel;
+import io.jangada.server.transport.internal.calls.ConnectionErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;

@@ -2,7 +2,7 @@
 package io.jangada.server.http;
 
 import io.grpc.Status;
-import io.jangada.server.internal.transport.JsonSink;
+import io.jangada.server.transport.internal.calls.JsonSink;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

@@ -11,7 +11,7 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.grpc.GatedRegistry;
-import io.jangada.server.internal.transport.Services;
+import io.jangada.server.transport.internal.calls.Services;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

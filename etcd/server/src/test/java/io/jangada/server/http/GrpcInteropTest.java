@@ -9,7 +9,7 @@ import io.grpc.testing.integration.TestServiceImpl;
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.server.OneMember;
 import io.jangada.server.grpc.GatedRegistry;
-import io.jangada.server.internal.transport.Services;
+import io.jangada.server.transport.internal.calls.Services;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;

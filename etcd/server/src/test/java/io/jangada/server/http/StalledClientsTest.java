@@ -7,7 +7,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.internal.transport.compat.LongAnswerWriter;
+import io.jangada.server.transport.internal.compat.LongAnswerWriter;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.buffer.DefaultByteBufHolder;
 import io.netty.buffer.Unpooled;

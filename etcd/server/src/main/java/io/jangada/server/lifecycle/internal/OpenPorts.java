@@ -10,9 +10,9 @@ import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.http.LocalChannel;
 import io.jangada.server.internal.text.Loggers;
-import io.jangada.server.internal.transport.ClientChannels;
 import io.jangada.server.lifecycle.internal.ports.ClientPorts;
 import io.jangada.server.metrics.ServerMetrics;
+import io.jangada.server.transport.internal.calls.ClientChannels;
 import java.io.IOException;
 import java.util.Optional;
 

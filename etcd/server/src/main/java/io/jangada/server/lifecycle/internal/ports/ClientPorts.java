@@ -17,7 +17,7 @@ import io.jangada.server.http.HttpListener;
 import io.jangada.server.http.HttpPipeline;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.internal.text.Loggers;
-import io.jangada.server.internal.transport.ClientChannels;
+import io.jangada.server.transport.internal.calls.ClientChannels;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
