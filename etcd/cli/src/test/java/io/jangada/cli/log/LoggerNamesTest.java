@@ -22,6 +22,7 @@ class LoggerNamesTest {
         "lifecycle.internal.directory.Quarantine,    Quarantine",
         "lifecycle.internal.ports.ClientPorts,       ClientPorts",
         "lifecycle.internal.ports.Listening,         Listening",
+        "services.internal.Unexpected,               grpc.Unexpected",
         "services.internal.duties.AutoCompactor,     AutoCompactor",
         "services.internal.duties.QuotaGrace,        internal.duties.QuotaGrace",
         "services.internal.health.Checkup,           internal.health.Checkup",

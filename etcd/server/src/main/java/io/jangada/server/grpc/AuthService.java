@@ -50,6 +50,8 @@ import io.jangada.server.auth.Passwords;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.Unary;
+import io.jangada.server.services.internal.Unexpected;
 import io.jangada.server.services.internal.writes.CallProposal;
 import java.util.function.Consumer;
 

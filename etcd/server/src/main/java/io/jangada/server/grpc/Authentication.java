@@ -19,6 +19,7 @@ import io.jangada.server.auth.Tokens;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.Unexpected;
 import io.jangada.server.services.internal.writes.CallProposal;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -27,6 +27,7 @@ import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.Unexpected;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;

@@ -18,6 +18,11 @@ import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.apply.TxnReader;
 import io.jangada.server.auth.AccessGuard;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.kv.KvCheck;
+import io.jangada.server.services.internal.kv.KvReads;
+import io.jangada.server.services.internal.kv.KvWrites;
+import io.jangada.server.services.internal.kv.RangeStream;
+import io.jangada.server.services.internal.turns.ScheduledCall;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
 
@@ -48,8 +53,8 @@ public final class KvService extends KVGrpc.KVImplBase {
         this.loops = loops;
         this.member = member;
         this.quota = quota;
-        this.reads = new KvReads(member, ranges, access);
-        this.writes = new KvWrites(member, ranges, access);
+        this.reads = new KvReads(member, ranges::send, access);
+        this.writes = new KvWrites(member, ranges::send, access);
     }
 
     @Override

@@ -7,6 +7,10 @@ import io.jangada.server.call.internal.AnswerStream;
 import io.jangada.server.call.internal.compat.Placeholders;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
+import io.jangada.server.services.internal.kv.LongRead;
+import io.jangada.server.services.internal.kv.PartedAnswer;
+import io.jangada.server.services.internal.turns.ResponseMemory;
+import io.jangada.server.services.internal.turns.ScheduledCall;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,10 +39,10 @@ public final class LongRanges implements AutoCloseable {
         this.streams = new Placeholders(answers);
     }
 
-    /** Sends the response to {@code read}, which has the type of {@code empty}. It takes over the turn in {@code memory}. */
+    /** See {@link PartedAnswer.Sender}. */
     <T extends Message> void send(ScheduledCall<T> call, LongRead read, ResponseMemory memory,
             T empty) {
-        PartedAnswer<T> answer = new PartedAnswer<>(this, call, read, memory,
+        PartedAnswer<T> answer = new PartedAnswer<>(this::ended, call, read, memory,
                 streams.of(call.context(), call.out(), empty));
         if (maybeAdd(answer)) {
             answer.begin();
@@ -51,7 +55,7 @@ public final class LongRanges implements AutoCloseable {
         return !isClosed && open.add(answer);
     }
 
-    synchronized void ended(PartedAnswer<?> answer) {
+    private synchronized void ended(PartedAnswer<?> answer) {
         open.remove(answer);
         notifyAll();
     }

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.jangada.server.apply.AppliedLog.bytes;
 import static io.jangada.server.apply.AppliedLog.deletion;
 import static io.jangada.server.apply.AppliedLog.publish;
@@ -10,8 +11,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.CompactionRequest;
+import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.InternalRaftRequest;
+import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.QuotaGraceSet;
+import io.jangada.api.etcd.RequestOp;
+import io.jangada.api.etcd.TxnRequest;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.backend.Backend;
@@ -173,6 +178,25 @@ class QuotaTest {
         apply(InternalRaftRequest.newBuilder()
                 .setQuotaGraceSet(QuotaGraceSet.newBuilder().setBytes(1)));
         assertThat(grace()).hasValue(0);
+    }
+
+    @Test
+    void transactionCostsAsMuchAsItsLargerBranch() {
+        RequestOp delete = RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("a")))
+                .build();
+        RequestOp nested = RequestOp.newBuilder()
+                .setRequestTxn(TxnRequest.newBuilder().addFailure(putOf("cc"))).build();
+        TxnRequest txn = TxnRequest.newBuilder().addSuccess(putOf("a")).addFailure(putOf("b"))
+                .addFailure(nested).addFailure(delete).build();
+
+        assertThat(Quota.bytes(txn)).isEqualTo(256 + 1 + 256 + 2);
+        assertThat(Quota.bytes(TxnRequest.newBuilder().addSuccess(delete).build())).isZero();
+    }
+
+    private static RequestOp putOf(String key) {
+        return RequestOp.newBuilder()
+                .setRequestPut(PutRequest.newBuilder().setKey(copyFromUtf8(key))).build();
     }
 
     /** Returns twice the size at the upgrade. */

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Binds the methods of the services to their handlers, and serves the standby of {@code jangada migrate} (ADR 27). No API. */
+/** The code behind the released services, with one subpackage for each job. This package only helps the services to respond. */
 @NullMarked
 package io.jangada.server.services.internal;
 

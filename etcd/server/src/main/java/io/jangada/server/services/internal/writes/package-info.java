@@ -1,5 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Prepares writes for the log: estimates their cost, and checks that every member has the memory to apply them. No API. */
+/**
+ * Admits writes to the log. {@code WriteCall} waits for a turn, which is sized by {@code WriteCost}. {@code RequestAdmission} checks that
+ * every member has the memory to apply the write.
+ */
 @NullMarked
 package io.jangada.server.services.internal.writes;
 

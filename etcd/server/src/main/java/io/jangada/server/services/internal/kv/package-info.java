@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Validates and executes the requests of {@code KvService}. Begin to read at {@code KvReads} or {@code KvWrites}. */
+@NullMarked
+package io.jangada.server.services.internal.kv;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Lets a call wait for the scheduler to give it memory or a reader thread. Begin to read at {@code ScheduledCall}. */
+@NullMarked
+package io.jangada.server.services.internal.turns;
+
+import org.jspecify.annotations.NullMarked;

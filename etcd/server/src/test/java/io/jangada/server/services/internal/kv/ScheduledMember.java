@@ -1,0 +1,143 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.services.internal.kv;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.mvcc.ApplyBatch;
+import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.WatchHub;
+import io.jangada.mvcc.WatchLimits;
+import io.jangada.mvcc.WriteTxn;
+import io.jangada.mvcc.backend.MemoryBackend;
+import io.jangada.raftnode.AskResult;
+import io.jangada.server.VirtualMember;
+import io.jangada.server.apply.AppliedLog;
+import io.jangada.server.apply.Applier;
+import io.jangada.server.apply.ApplyObserver;
+import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AuthStore;
+import io.jangada.server.auth.SimpleTokens;
+import io.jangada.server.cluster.ClusterChanges;
+import io.jangada.server.concurrency.QueueAccess;
+import io.jangada.server.config.ClientLimits;
+import io.jangada.server.config.internal.Sizes;
+import io.jangada.server.grpc.KvService;
+import io.jangada.server.grpc.LeaseService;
+import io.jangada.server.grpc.LongRanges;
+import io.jangada.server.grpc.Quota;
+import io.jangada.server.internal.scheduler.Capacities;
+import io.jangada.server.internal.scheduler.ClientName;
+import io.jangada.server.internal.scheduler.Lane;
+import io.jangada.server.internal.scheduler.Load;
+import io.jangada.server.internal.scheduler.Scheduler;
+import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.scheduler.Turn;
+import io.jangada.server.leader.LeaderCalls;
+import io.jangada.server.leader.LeaderDesk;
+import io.jangada.server.lease.LeaseKeeper;
+import io.jangada.server.member.LocalMember;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+/** The services of a member with 64 MiB of heap behind its scheduler, in virtual time. */
+final class ScheduledMember {
+    final VirtualMember virtual = new VirtualMember();
+    final MvccStore store = MvccStore.open(new MemoryBackend());
+    final LocalMember member;
+    final LongRanges ranges;
+    final KvService kv;
+    final LeaseService leases;
+    final QueueAccess queues;
+    private final Scheduler scheduler = new Scheduler(
+            new Capacities(new Sizes(192 << 20, 64 << 20, 2),
+                    new ClientLimits(1, 10_000, 16 << 20, Duration.ZERO, 0, 0, Map.of())),
+            virtual.loops().clock()::nanos);
+
+    /** The first of {@code members}; the others do not run. */
+    ScheduledMember(List<Long> members) throws Exception {
+        AuthStore auth = new AuthStore();
+        AppliedLog.begin(store, Applier.VERSION);
+        member = virtual.startAmong(members, store,
+                new Applier(store, List.of(), new ApplyObserver() {}, auth));
+        AccessGuard access = new AccessGuard(auth, store,
+                new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0, new SplittableRandom(1)),
+                member::readIndex, call -> Optional.empty());
+        Quota quota = new Quota(member);
+        ranges = new LongRanges();
+        kv = new KvService(member, quota, ranges, access, List.of());
+        LeaderDesk desk = new LeaderDesk(member,
+                new LeaseKeeper(virtual.loop(), virtual.loops().clock(), Duration.ZERO),
+                new ClusterChanges(member, peer -> true));
+        leases = new LeaseService(member, quota, new SplittableRandom(1),
+                new LeaderCalls(member, desk,
+                        (peer, question, patience) -> CompletableFuture
+                                .completedFuture(new AskResult.Refused())));
+        queues = new QueueAccess(member,
+                WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT), virtual.loop(), kv,
+                leases, access);
+        run(5);
+    }
+
+    void run(int seconds) {
+        virtual.loops().runFor(Duration.ofSeconds(seconds));
+    }
+
+    /** Writes {@code count} keys with {@code prefix} at one revision, without the log. */
+    void fill(String prefix, int count, int valueBytes) {
+        ApplyBatch batch = store.beginBatch();
+        WriteTxn txn = batch.begin();
+        for (int i = 0; i < count; i++) {
+            var ignored = txn.put(ByteString.copyFromUtf8(prefix + i),
+                    ByteString.copyFrom(new byte[valueBytes]), 0);
+        }
+        txn.commit();
+        batch.commit();
+    }
+
+    void compact() {
+        ApplyBatch batch = store.beginBatch();
+        batch.compact(store.revision());
+        batch.commit();
+    }
+
+    static RangeRequest.Builder key(String key) {
+        return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
+    }
+
+    static RangeRequest.Builder prefix(String prefix) {
+        return key(prefix).setRangeEnd(ByteString.copyFromUtf8(prefix + "~"));
+    }
+
+    /** Gives all of {@code lane} to another client, until the test ends the turn. */
+    Turn occupy(Lane lane) {
+        Ticket ticket = open("occupant");
+        return Objects.requireNonNull(ticket.maybeTake(lane, 4 * ticket.capacity(lane)));
+    }
+
+    Load.OfLane load(Lane lane) {
+        return scheduler.load().lanes().stream().filter(one -> one.lane() == lane).findAny()
+                .orElseThrow();
+    }
+
+    /** Starts a call on the only connection of {@code client}. */
+    <A, B extends MessageLite> TicketClient<B> call(String client,
+            BiConsumer<A, StreamObserver<B>> method, A request) {
+        TicketClient<B> call = new TicketClient<>(open(client));
+        method.accept(request, call);
+        return call;
+    }
+
+    private Ticket open(String client) {
+        return scheduler.openCall(new ClientName(ClientName.Kind.USER, client), client, () -> {
+            throw new AssertionError(client + " is refused");
+        });
+    }
+}
