@@ -13,6 +13,14 @@ import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.transport.internal.calls.ConnectionErrors;
 import io.jangada.server.transport.internal.calls.Services;
 import io.jangada.server.transport.internal.compat.LongAnswerWriter;
+import io.jangada.server.transport.internal.connections.CountedWindows;
+import io.jangada.server.transport.internal.connections.FirstBytes;
+import io.jangada.server.transport.internal.connections.Http2Requests;
+import io.jangada.server.transport.internal.connections.Http2Server;
+import io.jangada.server.transport.internal.connections.Pings;
+import io.jangada.server.transport.internal.connections.StalledClients;
+import io.jangada.server.transport.internal.connections.StreamLimit;
+import io.jangada.server.transport.internal.connections.TlsOpening;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -41,9 +49,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A member opens its ports with {@link #listen}. Its use as the negotiator of gRPC's own server is deprecated.
  */
 public final class ClientPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
-    /** The first four bytes of every HTTP/2 connection. No method of HTTP/1.1 begins with them. */
-    static final int HTTP2_PREFACE = 'P' << 24 | 'R' << 16 | 'I' << 8 | ' ';
-
     /** The maximum that a client may send before it receives the member's HTTP/2 settings: one flow-control window, and headers. */
     private static final int EARLY_BYTES_MAX = 128 << 10;
 
@@ -182,10 +187,9 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
                 config.grpcKeepaliveInterval(),
                 config.grpcKeepaliveTimeout());
         return new Http2Server(streamsMax, METADATA_BYTES_MAX, config.limits().streamResetsMax(),
-                stallTimeout,
-                new Http2Server.Calls(served, config.maxRequestBytes() + OVERHEAD_BYTES, headers,
-                        pings),
-                http);
+                stallTimeout, codec -> new LongHeaders(codec, headers),
+                new Http2Server.Calls(served, config.maxRequestBytes() + OVERHEAD_BYTES, pings),
+                http == null ? null : http.service);
     }
 
     /* If a TLS port also serves HTTP, etcd uses Go's HTTP server, which allows any ping (etcd: embed/serve.go). Clients rely on that, so
@@ -228,7 +232,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
                 new StalledClients(windows, stallTimeout));
         splicing.addTo(context.pipeline(), windows);
         if (http != null) {
-            Http2Requests.addTo(handler, windows, http);
+            Http2Requests.addTo(handler, windows, http.service);
         }
         StreamLimit.addTo(handler, streamsMax);
     }
@@ -277,7 +281,7 @@ public final class ClientPortNegotiator implements InternalProtocolNegotiator.Pr
             if (in.readableBytes() < Integer.BYTES) {
                 return;
             }
-            HttpPipeline other = in.getInt(in.readerIndex()) == HTTP2_PREFACE ? null : http;
+            HttpPipeline other = isHttp2(in) ? null : http;
             if (other != null) {
                 other.addAfter(context);
                 context.pipeline().remove(this); // Passes on the bytes that were read.

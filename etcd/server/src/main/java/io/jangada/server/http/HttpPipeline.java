@@ -2,13 +2,21 @@
 package io.jangada.server.http;
 
 import io.jangada.network.tls.TlsContexts;
+import io.jangada.server.transport.internal.connections.FirstBytes;
+import io.jangada.server.transport.internal.connections.Http2Requests;
+import io.jangada.server.transport.internal.connections.Http2Server;
+import io.jangada.server.transport.internal.connections.HttpBytes;
+import io.jangada.server.transport.internal.connections.HttpHandler;
+import io.jangada.server.transport.internal.connections.StalledRequests;
+import io.jangada.server.transport.internal.connections.TlsOpening;
+import io.jangada.server.transport.internal.exchange.HttpAccess;
+import io.jangada.server.transport.internal.exchange.HttpEndpoint;
+import io.jangada.server.transport.internal.exchange.HttpService;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import java.time.Duration;
@@ -21,32 +29,13 @@ public final class HttpPipeline {
     /** Netty's default, for the ports without gRPC. */
     private static final int RESETS_MAX = 200;
 
-    private final HttpAccess access;
-    private final HttpEndpoint endpoint;
-    private final int bodyBytesMax;
+    final HttpService service;
     private final Duration stallTimeout;
 
     HttpPipeline(HttpAccess access, HttpEndpoint endpoint, int bodyBytesMax,
             Duration stallTimeout) {
+        this.service = new HttpService(access, endpoint, bodyBytesMax);
         this.stallTimeout = stallTimeout;
-        this.access = access;
-        this.endpoint = endpoint;
-        this.bodyBytesMax = bodyBytesMax;
-    }
-
-    /** The maximum length of a request's body. */
-    int bodyBytesMax() {
-        return bodyBytesMax;
-    }
-
-    /** The headers that each answer to {@code request} has. */
-    HttpHeaders answerHeaders(HttpRequest request) {
-        return access.answer(request.headers());
-    }
-
-    /** Answers {@code exchange}, now or later. */
-    void answer(HttpExchange exchange) {
-        access.pass(exchange, endpoint);
     }
 
     /**
@@ -62,7 +51,7 @@ public final class HttpPipeline {
                 .setMaxInitialLineLength(HEADER_BYTES_MAX).setMaxHeaderSize(HEADER_BYTES_MAX));
         HttpBytes bytes = new HttpBytes();
         context.pipeline().addLast(bytes, decoder, new HttpResponseEncoder(),
-                new StalledRequests(stallTimeout), new HttpHandler(this, bytes));
+                new StalledRequests(stallTimeout), new HttpHandler(service, bytes));
     }
 
     /** Sets up connections on a port for HTTP only, with TLS. */
@@ -92,9 +81,9 @@ public final class HttpPipeline {
             if (in.readableBytes() < Integer.BYTES) {
                 return;
             }
-            if (in.getInt(in.readerIndex()) == ClientPortNegotiator.HTTP2_PREFACE) {
+            if (isHttp2(in)) {
                 new Http2Server(Http2Requests.OPEN_MAX, HEADER_BYTES_MAX, RESETS_MAX, stallTimeout,
-                        null, HttpPipeline.this).addTo(context.pipeline());
+                        codec -> new LongHeaders(codec, new HeaderMemory()), null, service).addTo(context.pipeline());
             } else {
                 addAfter(context);
             }

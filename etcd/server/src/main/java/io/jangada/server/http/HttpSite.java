@@ -11,6 +11,19 @@ import io.jangada.server.metrics.ServerMetrics;
 import io.jangada.server.services.internal.health.MemberView;
 import io.jangada.server.services.internal.health.ReportService;
 import io.jangada.server.transport.internal.calls.Listings;
+import io.jangada.server.transport.internal.endpoints.ChecksEndpoint;
+import io.jangada.server.transport.internal.endpoints.ConsoleEndpoint;
+import io.jangada.server.transport.internal.endpoints.ConsoleUsers;
+import io.jangada.server.transport.internal.endpoints.HealthEndpoint;
+import io.jangada.server.transport.internal.endpoints.MemberCheck;
+import io.jangada.server.transport.internal.endpoints.MetricsEndpoint;
+import io.jangada.server.transport.internal.endpoints.ReportEndpoint;
+import io.jangada.server.transport.internal.endpoints.VarsEndpoint;
+import io.jangada.server.transport.internal.exchange.HttpAccess;
+import io.jangada.server.transport.internal.exchange.HttpEndpoint;
+import io.jangada.server.transport.internal.exchange.HttpExchange;
+import io.jangada.server.transport.internal.exchange.HttpRoutes;
+import io.jangada.server.transport.internal.gateway.Gateway;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +112,7 @@ public final class HttpSite implements AutoCloseable {
         all.put("/version", HttpSite::version);
         all.put("/debug/vars", new VarsEndpoint(member));
         Gateway gateway = config.http().gateway()
-                ? new Gateway(this.services, access, bodyBytesMax)
+                ? services.gateway(access, bodyBytesMax)
                 : null;
         HttpRoutes routes = gateway == null ? HttpRoutes.of(all) : new HttpRoutes(all, V3, gateway);
         ConsoleUsers users = new ConsoleUsers(

@@ -10,6 +10,8 @@ import io.jangada.server.grpc.ResponseBudget;
 import io.jangada.server.metrics.ServerMetrics;
 import io.jangada.server.transport.internal.calls.LocalCall;
 import io.jangada.server.transport.internal.calls.Services;
+import io.jangada.server.transport.internal.exchange.HttpAccess;
+import io.jangada.server.transport.internal.gateway.Gateway;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,18 +56,12 @@ public final class LocalChannel implements AutoCloseable {
         this(services, metrics.grpc());
     }
 
-    /** Runs {@code action} when the services are available: now, or later on the thread that opens them. */
-    void whenOpen(Runnable action) {
-        registry.whenOpen(action);
+    /** The JSON API, with its calls on this channel. */
+    Gateway gateway(HttpAccess access, int messageBytesMax) {
+        return new Gateway(registry, this::call, access, messageBytesMax);
     }
 
-    /** Cancels {@code action}. */
-    void forget(Runnable action) {
-        registry.forget(action);
-    }
-
-    /** Starts a call. On the loop of {@code origin}. */
-    LocalCall<?, ?> call(MethodDescriptor<Message, Message> method, LocalCall.Origin origin) {
+    private LocalCall<?, ?> call(MethodDescriptor<Message, Message> method, LocalCall.Origin origin) {
         LocalCall<?, ?> call = LocalCall.start(services, method, origin);
         open.add(call);
         call.whenOver(() -> open.remove(call));

@@ -12,6 +12,10 @@ import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.transport.internal.calls.Services;
+import io.jangada.server.transport.internal.connections.Http2Server;
+import io.jangada.server.transport.internal.connections.Pings;
+import io.jangada.server.transport.internal.gateway.Gateway;
+import io.jangada.server.transport.internal.gateway.GatewayRoute;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -94,8 +98,10 @@ public final class WarmUp {
         registry.openGuarded(List.of(new Puts()), service -> service);
         var services = new Services(registry, Services.UNTRACED);
         Duration never = Duration.ZERO;
-        return new Http2Server(1, BYTES_MAX, 0, never, new Http2Server.Calls(services, BYTES_MAX,
-                new HeaderMemory(), new Pings.Times(never, never, never)), null);
+        return new Http2Server(1, BYTES_MAX, 0, never,
+                codec -> new LongHeaders(codec, new HeaderMemory()),
+                new Http2Server.Calls(services, BYTES_MAX, new Pings.Times(never, never, never)),
+                null);
     }
 
     private static void send(PutRequest request, Http2ConnectionEncoder encoder,

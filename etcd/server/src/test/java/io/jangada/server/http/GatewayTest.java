@@ -33,6 +33,10 @@ import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.scheduler.Turn;
 import io.jangada.server.transport.internal.calls.ClientChannels;
 import io.jangada.server.transport.internal.calls.Services;
+import io.jangada.server.transport.internal.connections.ConnectionDrain;
+import io.jangada.server.transport.internal.exchange.HttpAccess;
+import io.jangada.server.transport.internal.exchange.HttpExchange;
+import io.jangada.server.transport.internal.exchange.HttpRoutes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -85,7 +89,7 @@ class GatewayTest {
                 Map.of("/livez",
                         probe -> probe.send(HttpResponseStatus.OK, HttpExchange.TEXT, "ok")),
                 "/v3/",
-                new Gateway(new LocalChannel(registry, Services.UNTRACED), access, BODY_BYTES_MAX));
+                new LocalChannel(registry, Services.UNTRACED).gateway(access, BODY_BYTES_MAX));
         client = new HttpConnection(new HttpPipeline(access, routes, BODY_BYTES_MAX, STALL));
         new ClientChannels(scheduler, new AuthStore(), false).add(client.channel);
     }

@@ -27,6 +27,9 @@ import io.jangada.server.transport.internal.calls.ClientChannels;
 import io.jangada.server.transport.internal.calls.ConnectionErrors;
 import io.jangada.server.transport.internal.calls.Http2Calls;
 import io.jangada.server.transport.internal.calls.Services;
+import io.jangada.server.transport.internal.connections.ConnectionDrain;
+import io.jangada.server.transport.internal.connections.Http2Server;
+import io.jangada.server.transport.internal.connections.Pings;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
@@ -110,7 +113,8 @@ class Http2ServerTest {
         server.config().setAllocator(memory);
         new ClientChannels(scheduler, new AuthStore(), false).add(server);
         new Http2Server(10, 8 << 10, 0, MINUTE,
-                new Http2Server.Calls(services, MESSAGE_BYTES_MAX, new HeaderMemory(),
+                codec -> new LongHeaders(codec, new HeaderMemory()),
+                new Http2Server.Calls(services, MESSAGE_BYTES_MAX,
                         new Pings.Times(Duration.ofHours(1), Duration.ofHours(2), MINUTE)),
                 null).addTo(server.pipeline());
         exchange();
@@ -452,7 +456,7 @@ class Http2ServerTest {
 
     @Test
     void errorInsideTheCodecIsLogged() {
-        server.pipeline().get(Http2Codec.class).decoder().frameListener(new Http2FrameAdapter() {
+        server.pipeline().get(Http2ConnectionHandler.class).decoder().frameListener(new Http2FrameAdapter() {
             @Override
             public void onPingRead(ChannelHandlerContext ignored, long data) {
                 throw new NoSuchMethodError("planted");
@@ -507,7 +511,7 @@ class Http2ServerTest {
 
     @Test
     void shortAnswerWhoseHeadersCannotBeEncodedEndsOnlyItsCall() throws Http2Exception {
-        server.pipeline().get(Http2Codec.class).encoder().configuration().headersConfiguration()
+        server.pipeline().get(Http2ConnectionHandler.class).encoder().configuration().headersConfiguration()
                 .maxHeaderListSize(10);
         answer(1, 5_000);
         assertThat(frames).containsExactly("reset 1");

@@ -4,6 +4,8 @@ package io.jangada.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.config.HttpConfig;
+import io.jangada.server.transport.internal.exchange.HttpAccess;
+import io.jangada.server.transport.internal.exchange.HttpExchange;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpResponseStatus;

@@ -17,6 +17,7 @@ import io.jangada.server.HttpClients;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
+import io.jangada.server.transport.internal.gateway.GatewayRoutes;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;

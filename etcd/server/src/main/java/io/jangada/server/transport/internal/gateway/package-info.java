@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** The JSON API: it turns HTTP requests and web sockets into calls. Begin to read at {@code Gateway}. */
+@NullMarked
+package io.jangada.server.transport.internal.gateway;
+
+import org.jspecify.annotations.NullMarked;
