@@ -26,7 +26,7 @@ public record Caller(String user, long authRevision) {
     @Deprecated
     @SuppressWarnings("InlineMeSuggester")
     public static Caller current() {
-        return RequestContext.ambient().caller();
+        return RequestContext.ambient().permit().caller();
     }
 
     static Caller of(RequestHeader header) {

@@ -41,7 +41,7 @@ public record TraceService(Traces traces, AccessGuard access) implements Bindabl
     }
 
     void list(StringValue kind, StreamObserver<StringValue> out) {
-        Caller caller = RequestContext.of(out).caller();
+        Caller caller = RequestContext.of(out).permit().caller();
         boolean seesAll = access.refusal(caller, kind).isEmpty();
         List<KeptTrace> all = kind.getValue().equals("recent")
                 ? traces.store().recent()

@@ -34,7 +34,7 @@ final class ReadPermits {
     void whenPermitted(RequestContext call, @Nullable Executor reader, Runnable read,
             Consumer<EtcdError> failed) {
         long begunNanos = clock.nanos();
-        tracer.begin(call.caller(), call.timing(), Way.READ, begunNanos);
+        tracer.begin(call.permit().caller(), call.timing(), Way.READ, begunNanos);
         var permit = reader == null ? node.readIndex() : node.readIndex(reader);
         var ignored = permit.whenComplete((result, failure) -> {
             if (clock.nanos() - begunNanos > SLOW_READ_NANOS) {
@@ -44,7 +44,7 @@ final class ReadPermits {
                 failed.accept(EtcdError.STOPPED);
                 return;
             }
-            tracer.end(call.caller(), call.timing(), Way.READ, begunNanos,
+            tracer.end(call.permit().caller(), call.timing(), Way.READ, begunNanos,
                     result instanceof ReadResult.Ready(long index) ? index : 0);
             finish(result, read, failed);
         });

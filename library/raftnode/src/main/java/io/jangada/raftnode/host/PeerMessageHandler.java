@@ -7,7 +7,6 @@ import io.jangada.network.SnapshotOffer;
 import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.Roster;
 import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.gossip.RecoveryNotices;
 import io.jangada.raftnode.gossip.RemovalNotices;
@@ -156,7 +155,7 @@ final class PeerMessageHandler implements NetworkListener {
     public Optional<Bytes> roster(long group) {
         return group(group)
                 .map(node -> MemberAddresses
-                        .encodeRoster(new Roster(host.settings.clusterId(), node.peers().roster())))
+                        .encodeRoster(host.settings.clusterId(), node.peers().roster()))
                 .filter(roster -> roster.size() <= Network.NOTE_BYTES_MAX);
     }
 

@@ -3,7 +3,6 @@ package io.jangada.server.call.internal;
 
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.trace.RequestTrace;
 import org.jspecify.annotations.Nullable;
@@ -108,11 +107,6 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
     /** The cache misses of the call's connection. */
     public CacheMisses cacheMisses() {
         return transport == null ? new CacheMisses() : transport.cacheMisses();
-    }
-
-    /** The caller of the latest request. */
-    public Caller caller() {
-        return permit.caller();
     }
 
     /** Runs {@code action} when the call is over, on the thread that ends it. */

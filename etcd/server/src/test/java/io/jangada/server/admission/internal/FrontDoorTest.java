@@ -84,7 +84,7 @@ class FrontDoorTest {
     void handlerGetsTheCallerAsAnArgument() throws IOException {
         call(KVGrpc.getPutMethod());
 
-        assertThat(RequestContext.of(served.get(0)).caller()).isEqualTo(USER);
+        assertThat(RequestContext.of(served.get(0)).permit().caller()).isEqualTo(USER);
     }
 
     @Test

@@ -4,7 +4,6 @@ package io.jangada.raftnode.protocol.internal;
 import io.jangada.network.HostPort;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.Roster;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
@@ -53,9 +52,9 @@ public final class MemberAddresses {
     }
 
     /** Encodes a {@code Roster}. */
-    public static Bytes encodeRoster(Roster roster) {
-        return new FieldWriter().int32(ROSTER_MAGIC).int64(roster.clusterId())
-                .bytes(encode(roster.members())).toBytes();
+    public static Bytes encodeRoster(long clusterId, List<Member> members) {
+        return new FieldWriter().int32(ROSTER_MAGIC).int64(clusterId)
+                .bytes(encode(members)).toBytes();
     }
 
     private record Content(List<Member> members, Bytes attachment) {

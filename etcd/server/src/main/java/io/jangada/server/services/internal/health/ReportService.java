@@ -86,7 +86,7 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
         }
 
         void findings(StreamObserver<StringValue> out) {
-            Caller caller = RequestContext.of(out).caller();
+            Caller caller = RequestContext.of(out).permit().caller();
             send(reports.checkup.afterTrials().thenApply(
                     report -> isAdministrator.test(caller) ? report.forAdministrator() : report)
                     .thenApply(report -> report.json().toString()), out);

@@ -42,7 +42,7 @@ public record ScheduledCall<T>(LocalMember member, RequestContext context, Execu
     }
 
     public Caller caller() {
-        return context.caller();
+        return context.permit().caller();
     }
 
     /** Whether the transport can send a response in parts. */

@@ -13,7 +13,7 @@ public record CallProposal(RequestContext context,
     /** Proposes {@code request} in the name of the call's user. Any thread. */
     public static void begin(LocalMember member, RequestContext call, InternalRaftRequest request,
             LocalMember.Answer answer) {
-        member.propose(call.caller(), request, new CallProposal(call, answer));
+        member.propose(call.permit().caller(), request, new CallProposal(call, answer));
     }
 
     @Override
