@@ -72,7 +72,7 @@ Join(h) == LET m == member[h] IN
             !.loss = IF m.is \in {"destroyed", "rolled back"} /\ "return" \in Guards THEN "recorded" ELSE @])
 
 (* The step that "record" forbids. *)
-\* Class: GroupRecovery
+\* Class: GroupLoader
 RestartAsNew(h) == "record" \notin Guards /\ member[h].is = "joining" /\ Begins(h, member[h].generation, {h})
 
 \* Class: GroupData

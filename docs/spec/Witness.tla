@@ -74,7 +74,7 @@ Start(m, number, what) ==
 \* Class: none
 StartEmpty(m) == Start(m, 2, "volume") /\ UNCHANGED disk
 
-\* Class: GroupRecovery
+\* Class: GroupLoader
 StartWithoutState(m) ==
     /\ Start(m, 2, "state")
     /\ disk' = [disk EXCEPT ![m].true.runs = @ \cup {2}, ![m].true.hasLoss = @ \/ "state" \notin Guards]
@@ -87,7 +87,7 @@ StartWrongAgain(m) ==
     /\ m \in Twice \ repaired /\ 2 \notin disk[m].true.runs
     /\ Start(m, 4, "volume") /\ disk' = [disk EXCEPT ![m].empty.runs = @ \cup {4}]
 
-\* Class: GroupRecovery
+\* Class: GroupLoader
 Open(m) == m \in opening /\ opening' = opening \ {m} /\ UNCHANGED <<run, missing, disk, answered, outdated, repaired>>
 
 \* Class: VotingRight

@@ -15,13 +15,13 @@ import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
-import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.protocol.internal.Skips;
 import io.jangada.raftnode.protocol.internal.Stalls;
-import io.jangada.raftnode.recovery.MemberRecord;
-import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.repair.MemberRecord;
+import io.jangada.raftnode.repair.VotingRight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,23 +94,23 @@ class IntroductionsTest {
     }
 
     static Bytes reply(Run known, boolean isAlive, long group) {
-        return new RecoveryAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
+        return new ReportAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
                 Set.of(), Map.of(), Map.of(), Run.NONE, GroupSet.ANY).encode();
     }
 
     /** The answer of a peer that has founded {@code group} with these voters. */
     static Bytes foundersReply(long group, Set<Long> voters) {
-        return new RecoveryAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(), Set.of(),
+        return new ReportAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(), Set.of(),
                 Map.of(group, new Electorate(1, voters)), Map.of(), Run.NONE, GroupSet.ANY)
                 .encode();
     }
 
-    private RecoveryAnswer ask(Run self, Run follows) {
+    private ReportAnswer ask(Run self, Run follows) {
         listener.messages.clear();
         two.sendNote(1, introduction(self, follows, GroupSet.of(Set.of(1L)), Map.of()));
         run(Duration.ofMillis(50));
-        return listener.messages.stream().filter(RecoveryAnswer.class::isInstance)
-                .map(RecoveryAnswer.class::cast).findFirst().orElseThrow();
+        return listener.messages.stream().filter(ReportAnswer.class::isInstance)
+                .map(ReportAnswer.class::cast).findFirst().orElseThrow();
     }
 
     private void answer(Run known, boolean isAlive) {
@@ -366,11 +366,11 @@ class IntroductionsTest {
     @Test
     void copyLearnsWhetherTheOriginalIsStillAlive() {
         ask(FIRST, Run.NONE);
-        RecoveryAnswer atOnce = ask(COPY, Run.NONE);
+        ReportAnswer atOnce = ask(COPY, Run.NONE);
         assertThat(atOnce.known()).isEqualTo(FIRST);
         assertThat(atOnce.isAlive()).isTrue();
         run(Duration.ofSeconds(4));
-        RecoveryAnswer later = ask(COPY, Run.NONE);
+        ReportAnswer later = ask(COPY, Run.NONE);
         assertThat(later.known()).isEqualTo(FIRST);
         assertThat(later.isAlive()).isFalse();
     }
@@ -386,7 +386,7 @@ class IntroductionsTest {
         run(Duration.ofMillis(50));
 
         assertThat(listener.messages)
-                .contains(new RecoveryAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of(),
+                .contains(new ReportAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of(),
                         Map.of(), one, GroupSet.of(Set.of(1L))));
     }
 

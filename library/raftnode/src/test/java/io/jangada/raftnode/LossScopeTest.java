@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.network.LoopbackHub;
-import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.MemoryDisk;

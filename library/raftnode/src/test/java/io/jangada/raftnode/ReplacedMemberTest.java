@@ -9,7 +9,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
-import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;

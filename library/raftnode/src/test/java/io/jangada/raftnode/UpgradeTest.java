@@ -11,7 +11,7 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.WalVersionException;
 import java.nio.file.Path;

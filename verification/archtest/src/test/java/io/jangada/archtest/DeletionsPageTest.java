@@ -27,7 +27,7 @@ class DeletionsPageTest {
             "RocksDB\\.(destroyDB|dropColumnFamily|deleteRange)", "WriteBatch\\.deleteRange",
             "\\w*Backend\\.(clear|deleteAll)", "(File)?Disk\\.(delete|rename)", "LogReader\\.cut",
             "SegmentPreparer\\.remove", "Wal\\.(reset|discard|setAside)",
-            "WalWriter\\.(reset|mark|writeNow)", "LogWriter\\.write", "GroupRecovery\\.rewrite",
+            "WalWriter\\.(reset|mark|writeNow)", "LogWriter\\.write", "GroupLoader\\.rewrite",
             "GroupData\\.(writeNow|replaceLog|discard|destroy)",
             "(SnapshotStore|SnapshotDirectory|FileSets|Remains|DiskSpace)\\.delete\\w*",
             "(AddressFile|TextCopies|ReleaseObjects)\\.delete",

@@ -25,7 +25,7 @@ import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.QueuedReads;
-import io.jangada.raftnode.recovery.Fence;
+import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.state.CoreView;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("slow")
 class OneInboxTest {
     static final List<String> PARTS = List.of("proposals", "reads", "log", "snapshots",
-            "membership", "leadership", "recovery");
+            "membership", "leadership", "repair");
     private static final String RAFTNODE = "io.jangada.raftnode.";
     private static final Set<String> CORE_QUERIES = Set.of("<init>", "term", "termAt", "leader",
             "basicStatus", "status", "logPositions", "hasReady", "channels");

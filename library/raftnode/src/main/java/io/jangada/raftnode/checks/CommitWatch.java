@@ -3,7 +3,7 @@ package io.jangada.raftnode.checks;
 
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.loops.Loggers;
-import io.jangada.raftnode.recovery.PromiseLedger;
+import io.jangada.raftnode.repair.PromiseLedger;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.status.internal.MemberDetails.Problem;

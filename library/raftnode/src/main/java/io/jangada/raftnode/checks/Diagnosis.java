@@ -10,8 +10,8 @@ import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Stalls;
-import io.jangada.raftnode.recovery.LossScope;
-import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.repair.LossScope;
+import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
@@ -40,11 +40,11 @@ public final class Diagnosis implements GroupPart {
     private final Group group;
     private final PeerHealth health;
     private final Peers peers;
-    private final Recovery recovery;
+    private final ReportedGroup recovery;
     /** Written by the node loop, read by any thread. */
     private volatile Sample last = new Sample(List.of(), List.of());
 
-    public Diagnosis(Recovery recovery, Peers peers) {
+    public Diagnosis(ReportedGroup recovery, Peers peers) {
         this.recovery = recovery;
         this.peers = peers;
         group = recovery.group();

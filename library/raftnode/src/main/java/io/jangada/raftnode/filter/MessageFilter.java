@@ -14,7 +14,7 @@ import io.jangada.raftnode.filter.Verdict.Pass;
 import io.jangada.raftnode.filter.Verdict.Rewrite;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.recovery.PeerLog;
+import io.jangada.raftnode.repair.PeerLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.jangada.raftnode.filter;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
-import io.jangada.raftnode.recovery.Fence;
-import io.jangada.raftnode.recovery.PeerLog;
+import io.jangada.raftnode.repair.Fence;
+import io.jangada.raftnode.repair.PeerLog;
 import java.util.Set;
 
 /**

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.gossip;
 
-import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.repair.ReportedGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * The groups that met a condition at the last update. It spares each introduction a walk over all groups. Thread-safe: a concurrent map.
  */
 final class GroupFilter {
-    private final Predicate<Recovery> condition;
-    private final Map<Long, Recovery> matches = new ConcurrentSkipListMap<>();
+    private final Predicate<ReportedGroup> condition;
+    private final Map<Long, ReportedGroup> matches = new ConcurrentSkipListMap<>();
 
-    GroupFilter(Predicate<Recovery> condition) {
+    GroupFilter(Predicate<ReportedGroup> condition) {
         this.condition = condition;
     }
 
     /** Tests {@code group} again; it is null if the host no longer has it. */
-    void update(long id, @Nullable Recovery group) {
+    void update(long id, @Nullable ReportedGroup group) {
         if (group != null && condition.test(group)) {
             matches.put(id, group);
         } else {
@@ -29,12 +29,12 @@ final class GroupFilter {
     }
 
     /** The groups that still meet the condition, by rising number. */
-    Stream<Recovery> stream() {
+    Stream<ReportedGroup> stream() {
         return matches.values().stream().filter(condition);
     }
 
     boolean isEmpty() {
-        for (Recovery group : matches.values()) {
+        for (ReportedGroup group : matches.values()) {
             if (condition.test(group)) {
                 return false;
             }

@@ -13,10 +13,10 @@ import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
-import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
-import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.state.Groups;
 import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Exchanges {@link Introduction}s with the peers. This class decides when to send one. Each subject in it has a class of its own:
  *
  * <ul>
- * <li>{@link PeerRecovery}: has this member or a peer lost data?
+ * <li>{@link LossDetection}: has this member or a peer lost data?
  * <li>{@link PeerHealth}: whose disk is full or hangs, and who applies entries promptly?
  * <li>{@link PeerVersions}: which version of the program do all members know?
  * <li>{@link PeerClocks}: is this member's clock ahead of the others?
@@ -57,8 +57,8 @@ public final class Introductions {
     private final Peers peers;
     private final EventLoop nodeLoop;
     private final Consumer<Throwable> failed;
-    private final Groups<Recovery> groups;
-    private final PeerRecovery recovery;
+    private final Groups<ReportedGroup> groups;
+    private final LossDetection recovery;
     private final PeerVersions versions;
     private final PeerClocks clocks;
     private final PeerSkips skips;
@@ -79,7 +79,7 @@ public final class Introductions {
      * @param version the version of this member's program
      * @param failed stops the host; called if another process runs as this member
      */
-    public Introductions(Peers peers, Groups<Recovery> groups, PeerRecovery recovery,
+    public Introductions(Peers peers, Groups<ReportedGroup> groups, LossDetection recovery,
             PeerRemovals removals, EventLoop nodeLoop, Clock clock, int version,
             Consumer<Throwable> failed) {
         this.peers = peers;
@@ -99,7 +99,7 @@ public final class Introductions {
     }
 
     /** Reports a group that is starting to its members, before it can acknowledge anything to them. For the thread that starts it. */
-    public void groupStarted(Recovery group) {
+    public void groupStarted(ReportedGroup group) {
         recovery.groupStarted();
         updateFilters(group.id(), group);
         changed(group.id());
@@ -127,14 +127,14 @@ public final class Introductions {
     /* Looks at the touched groups, and sends the pages that are due. */
     private void flush() {
         for (Long id = touched.pollFirst(); id != null; id = touched.pollFirst()) {
-            Recovery group = groups.get(id);
+            ReportedGroup group = groups.get(id);
             updateFilters(id, group);
             recovery.update(id);
         }
         recovery.pages().send(recovery::getsPages);
     }
 
-    private void updateFilters(long id, @Nullable Recovery group) {
+    private void updateFilters(long id, @Nullable ReportedGroup group) {
         full.update(id, group);
         lagging.update(id, group);
         skips.update(id, group);
@@ -200,7 +200,7 @@ public final class Introductions {
         GroupSet fullDisks = full.isEmpty()
                 ? GroupSet.NONE
                 : GroupSet.of(full.stream().limit(GroupSet.COUNT_MAX + 1)
-                        .map(Recovery::id).collect(Collectors.toSet()));
+                        .map(ReportedGroup::id).collect(Collectors.toSet()));
         peers.send(peer,
                 new Introduction(report, addresses, versions.own(), fullDisks, clocks.ownMillis(),
                         skips.ownFor(peer), lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(),
@@ -242,7 +242,7 @@ public final class Introductions {
     }
 
     /** Handles the answer of {@code peer} to an introduction. Any thread. */
-    public void receive(long peer, RecoveryAnswer answer) {
+    public void receive(long peer, ReportAnswer answer) {
         nodeLoop.execute(() -> compare(peer, answer));
     }
 
@@ -265,7 +265,7 @@ public final class Introductions {
         });
     }
 
-    private void compare(long peer, RecoveryAnswer answer) {
+    private void compare(long peer, ReportAnswer answer) {
         try {
             recovery.receiveAnswer(peer, answer);
             if (!recovery.getsPages(peer)) {

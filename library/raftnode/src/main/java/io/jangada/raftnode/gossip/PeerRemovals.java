@@ -12,8 +12,8 @@ import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.Row;
 import io.jangada.raftnode.reads.Reads;
-import io.jangada.raftnode.recovery.PromiseLedger;
-import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.repair.PromiseLedger;
+import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.Groups;
 import java.time.Duration;
@@ -46,7 +46,7 @@ public final class PeerRemovals {
     private record Orphan(long peer, long group) {}
 
     private final Peers peers;
-    private final Groups<Recovery> groups;
+    private final Groups<ReportedGroup> groups;
     private final FormerGroups former;
     private final PromiseLedger ledger;
     private final Heartbeats heartbeats;
@@ -54,7 +54,7 @@ public final class PeerRemovals {
     private final Groups<Reads> reads;
     private Set<Orphan> orphans = Set.of();
 
-    public PeerRemovals(Peers peers, Groups<Recovery> groups, FormerGroups former,
+    public PeerRemovals(Peers peers, Groups<ReportedGroup> groups, FormerGroups former,
             PromiseLedger ledger, Heartbeats heartbeats, Groups<Reads> reads, Executor nodeLoop) {
         this.reads = reads;
         this.nodeLoop = nodeLoop;
@@ -75,7 +75,7 @@ public final class PeerRemovals {
             return;
         }
         new TreeMap<>(logs).forEach((id, log) -> {
-            Recovery group = groups.get(id);
+            ReportedGroup group = groups.get(id);
             Reads reader = reads.get(id);
             if (group != null && reader != null && !group.members().contains(peer)
                     && canJudge(group, peer, log)) {
@@ -92,7 +92,7 @@ public final class PeerRemovals {
 
     /* Until the peer has answered, this member cannot rule out that it has itself begun anew on an emptied directory. And a removed member
      * gets no more entries. So if the peer is ahead, this member lags or has begun alone, and cannot tell who was removed. */
-    private static boolean canJudge(Recovery group, long peer, EntryId log) {
+    private static boolean canJudge(ReportedGroup group, long peer, EntryId log) {
         return log.index() > 0 && group.fence().isOwn(log.term())
                 && group.votingRight().hasAnswerOf(peer)
                 && log.index() <= group.storage().lastIndex();
@@ -122,7 +122,7 @@ public final class PeerRemovals {
     }
 
     private boolean isOrphan(long peer, FormerGroups.LastMembers last) {
-        Recovery here = groups.get(last.group());
+        ReportedGroup here = groups.get(last.group());
         boolean isAway = here == null || here.status().isRemoved()
                 || here.status().isStopped();
         GroupReport report = ledger.lastReport(peer, last.group());

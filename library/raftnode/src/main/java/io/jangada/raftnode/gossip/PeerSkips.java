@@ -5,7 +5,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.Skips;
-import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.state.Groups;
 import io.jangada.raftnode.state.SkippedEntries;
 import java.lang.System.Logger;
@@ -27,17 +27,17 @@ final class PeerSkips {
             + " that member. (2) Check that the other members still commit writes. (3) Only if they do, discard"
             + " the group on that member, and start it with GroupStart.JOIN and an empty state";
 
-    private final Groups<Recovery> groups;
+    private final Groups<ReportedGroup> groups;
     private final GroupFilter skipping = new GroupFilter(
             group -> !group.skipped().skipped().isEmpty());
     private final Peers peers;
 
-    PeerSkips(Groups<Recovery> groups, Peers peers) {
+    PeerSkips(Groups<ReportedGroup> groups, Peers peers) {
         this.groups = groups;
         this.peers = peers;
     }
 
-    void update(long id, @Nullable Recovery group) {
+    void update(long id, @Nullable ReportedGroup group) {
         skipping.update(id, group);
     }
 
@@ -49,14 +49,14 @@ final class PeerSkips {
             return Skips.NONE;
         }
         Map<Long, Set<EntryId>> skipped = skipping.stream().limit(Skips.GROUPS_MAX)
-                .collect(Collectors.toMap(Recovery::id, group -> group.skipped().skipped()));
+                .collect(Collectors.toMap(ReportedGroup::id, group -> group.skipped().skipped()));
         Set<Long> disputed = namedIn(ofPeer)
                 .filter(group -> group.skipped().hasAppliedAny(ofPeer.skippedIn(group.id())))
-                .map(Recovery::id).collect(Collectors.toSet());
+                .map(ReportedGroup::id).collect(Collectors.toSet());
         return new Skips(skipped, disputed);
     }
 
-    private Stream<Recovery> namedIn(Skips skips) {
+    private Stream<ReportedGroup> namedIn(Skips skips) {
         return Stream.concat(skips.skipped().keySet().stream(), skips.disputed().stream()).sorted()
                 .distinct()
                 .map(groups::get).filter(Objects::nonNull);
@@ -69,7 +69,7 @@ final class PeerSkips {
         }
     }
 
-    private static void compare(Recovery group, long peer, Skips ofPeer) {
+    private static void compare(ReportedGroup group, long peer, Skips ofPeer) {
         boolean hadDiffered = group.skipped().differs(peer);
         Optional<String> failure = group.skipped().compare(peer,
                 ofPeer.disputed().contains(group.id()), ofPeer.skippedIn(group.id()),

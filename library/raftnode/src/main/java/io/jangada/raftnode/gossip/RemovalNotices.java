@@ -3,7 +3,7 @@ package io.jangada.raftnode.gossip;
 
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.recovery.Recovery;
+import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Groups;
@@ -21,10 +21,10 @@ import java.util.concurrent.Executor;
 public final class RemovalNotices {
     private final Peers peers;
     private final Executor nodeLoop;
-    private final Groups<Recovery> groups;
+    private final Groups<ReportedGroup> groups;
     private final Set<Long> refusing = ConcurrentHashMap.newKeySet();
 
-    public RemovalNotices(Peers peers, Executor nodeLoop, Groups<Recovery> groups) {
+    public RemovalNotices(Peers peers, Executor nodeLoop, Groups<ReportedGroup> groups) {
         this.peers = peers;
         this.nodeLoop = nodeLoop;
         this.groups = groups;
@@ -50,7 +50,7 @@ public final class RemovalNotices {
      * If the group has committed an entry, a quorum has run it. If every quorum has a refusing member, one of those has run this group.
      * That member may only lag, unless the leader has given this member up too.
      */
-    private boolean isShutOut(Recovery group, long peer) {
+    private boolean isShutOut(ReportedGroup group, long peer) {
         GroupStatus status = group.status();
         return (status.isRemoved()
                 || ((status.leader() == 0 || refusing.contains(status.leader()))

@@ -5,7 +5,7 @@ import io.jangada.raft.RaftConfig;
 import io.jangada.raft.RaftTracer;
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.log.GroupRecovery;
+import io.jangada.raftnode.log.GroupLoader;
 import java.util.SplittableRandom;
 
 /** Translates the configuration of a group into that of its core. */
@@ -22,12 +22,12 @@ final class CoreConfig {
 
     private CoreConfig() {}
 
-    static RaftConfig of(GroupConfig config, long memberId, GroupRecovery.Recovered recovered,
+    static RaftConfig of(GroupConfig config, long memberId, GroupLoader.Loaded loaded,
             long seed, RaftTracer tracer) {
-        return RaftConfig.builder(memberId, recovered.storage(), new SplittableRandom(seed))
+        return RaftConfig.builder(memberId, loaded.storage(), new SplittableRandom(seed))
                 .electionTimeoutTicks(config.electionTimeoutTicks())
                 .heartbeatTicks(config.heartbeatTicks())
-                .appliedIndex(recovered.applied().index())
+                .appliedIndex(loaded.applied().index())
                 .asyncStorageWrites(true)
                 .preVote(config.preVote())
                 .maxMessageBytes(config.limits().appendBytesMax())

@@ -9,7 +9,7 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
-import io.jangada.raftnode.log.GroupRecovery;
+import io.jangada.raftnode.log.GroupLoader;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.log.TailEnd;
 import io.jangada.raftnode.loops.Loggers;
@@ -103,11 +103,11 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
         StateMachine<?> guarded = new GuardedMachine<>(machine);
         // This calls isPersistent, which a state machine may expect first.
         host.snapshots.maybeAttach(stored, guarded, host.settings.random());
-        GroupRecovery.Recovered recovered = GroupRecovery.stopped(config, guarded,
+        GroupLoader.Loaded loaded = GroupLoader.stopped(config, guarded,
                 host.snapshots.store(),
                 (resets, mark, hardState) -> data.writeNow(stored.group(), resets, mark, hardState),
                 stored);
-        TailEnd.read(recovered, stored,
+        TailEnd.read(loaded, stored,
                 page -> page.skipping(config, standIn).applyTo(guarded, config));
         try (StateSnapshot state = guarded.snapshot()) {
             data.writeSnapshot(stored.group(), first, state);

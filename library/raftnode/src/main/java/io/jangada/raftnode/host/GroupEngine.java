@@ -305,7 +305,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.RemovedBy(long peer) -> parts.group.removedBy(peer);
             case GroupEvent.RivalHeard(Member leader, boolean knewLostRun) ->
                 parts.recovery.rivalHeard(leader, knewLostRun);
-            case GroupEvent.RecoveryAdvanced(boolean votes) -> parts.group.recoveryAdvanced(votes);
+            case GroupEvent.VotingRightChanged(boolean votes) -> parts.group.votingRightChanged(votes);
             case GroupEvent.StartRefused(long peer, long index) ->
                 parts.recovery.startRefused(peer, index);
             case GroupEvent.ReportChanged() -> host.introductions.announceChange(parts.group.id());

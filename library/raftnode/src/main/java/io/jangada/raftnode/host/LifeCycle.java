@@ -13,7 +13,7 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
-import io.jangada.raftnode.recovery.FounderCheck;
+import io.jangada.raftnode.repair.FounderCheck;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;

@@ -8,8 +8,8 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
-import io.jangada.raftnode.recovery.FounderCheck.Choice;
-import io.jangada.raftnode.recovery.LossScope;
+import io.jangada.raftnode.repair.FounderCheck.Choice;
+import io.jangada.raftnode.repair.LossScope;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -51,7 +51,7 @@ import java.lang.System.Logger.Level;
  * </pre>
  *
  * A member that "needs a repair" may have voted or acknowledged entries before. So it does not vote until a leader has demoted
- * it, sent it the data and promoted it again, as {@link io.jangada.raftnode.recovery} explains.
+ * it, sent it the data and promoted it again, as {@link io.jangada.raftnode.repair} explains.
  *
  * <h2>Second check: the peers</h2>
  * A wiped disk also shows nothing. So writing the list only prepares the bootstrap, which takes effect with the first election.
@@ -59,7 +59,7 @@ import java.lang.System.Logger.Level;
  * for all initial members. The responses may show that:
  * <ul>
  * <li>A peer remembers an earlier start of this member. The disk was lost, and the member needs a repair ({@code LossCheck}).
- * <li>A peer runs the group without this member. The member stops with {@code AlreadyBegunException} ({@code Recovery}).
+ * <li>A peer runs the group without this member. The member stops with {@code AlreadyBegunException} ({@code ReportedGroup}).
  * <li>A peer bootstrapped with a different list. The two do not vote for each other, because the majorities of two lists need
  *     not overlap ({@code FirstEntries}).
  * <li>At least half of the initial members run a different generation. The member waits, because the application may be
@@ -80,7 +80,7 @@ import java.lang.System.Logger.Level;
  * The Helm chart has nobody to choose between {@code NEW} and {@code JOIN}, and adds a stricter rule: see {@code FoundingRules}.
  *
  * <p>ADR 38 has the alternatives, and docs/spec/Founding.tla the model. This class handles tombstones and losses; on a blank
- * disk, {@code GroupRecovery} then writes the list or the join record. The caller holds the group's lock, and the group does not
+ * disk, {@code GroupLoader} then writes the list or the join record. The caller holds the group's lock, and the group does not
  * run. The methods block.
  *
  * @param logIsLost whether the member has run before, and its log is new

@@ -12,9 +12,9 @@ import io.jangada.raftnode.filter.Situation;
 import io.jangada.raftnode.filter.Situation.Fact;
 import io.jangada.raftnode.filter.Verdict;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.recovery.FirstEntries;
-import io.jangada.raftnode.recovery.Recovery;
-import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.repair.FirstEntries;
+import io.jangada.raftnode.repair.ReportedGroup;
+import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupStatus;
 import java.io.IOException;
@@ -82,7 +82,7 @@ public record MessageGate(RunningNode<?> node) {
     }
 
     private Situation situation(long sender, GroupStatus status) {
-        Recovery recovery = node.recovery;
+        ReportedGroup recovery = node.recovery;
         VotingRight right = recovery.votingRight();
         FirstEntries list = recovery.firstEntries();
         Set<Fact> facts = EnumSet.noneOf(Fact.class);

@@ -12,7 +12,7 @@ import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.gossip.Introductions;
-import io.jangada.raftnode.gossip.PeerRecovery;
+import io.jangada.raftnode.gossip.LossDetection;
 import io.jangada.raftnode.gossip.PeerRemovals;
 import io.jangada.raftnode.gossip.RecoveryNotices;
 import io.jangada.raftnode.gossip.ValidGenerations;
@@ -34,13 +34,13 @@ import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.peers.StoredMembers;
 import io.jangada.raftnode.peers.UnknownGroups;
 import io.jangada.raftnode.protocol.internal.Run;
-import io.jangada.raftnode.recovery.LossMark;
-import io.jangada.raftnode.recovery.LossScope;
-import io.jangada.raftnode.recovery.MemberFile;
-import io.jangada.raftnode.recovery.MemberRecord;
-import io.jangada.raftnode.recovery.PromiseLedger;
-import io.jangada.raftnode.recovery.Recovery;
-import io.jangada.raftnode.recovery.StrayLogs;
+import io.jangada.raftnode.repair.LossMark;
+import io.jangada.raftnode.repair.LossScope;
+import io.jangada.raftnode.repair.MemberFile;
+import io.jangada.raftnode.repair.MemberRecord;
+import io.jangada.raftnode.repair.PromiseLedger;
+import io.jangada.raftnode.repair.ReportedGroup;
+import io.jangada.raftnode.repair.StrayLogs;
 import io.jangada.raftnode.snapshots.SaveWatch;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.SnapshotSlots;
@@ -123,7 +123,7 @@ public final class OpenHost {
     final StrayLogs strays;
     final PromiseLedger ledger;
     final LossScope lossScope;
-    final PeerRecovery recovery;
+    final LossDetection recovery;
     final Introductions introductions;
     final LeaderBalancer balancer;
     final Questions questions;
@@ -183,12 +183,12 @@ public final class OpenHost {
         unknownGroups = new UnknownGroups(memberId, clock, bursts, nodeLoop, heartbeats,
                 groups::runs);
 
-        Groups<Recovery> voting = groups.view(RunningNode::recovery);
+        Groups<ReportedGroup> voting = groups.view(RunningNode::recovery);
         lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
                 walLoop, writer::stored, storedMembers::votesAlone);
         strays = new StrayLogs(memberFile, lossScope, bindings, voting, writer::stored, fileWork);
         ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
-        recovery = new PeerRecovery(peers, voting, memberFile, ledger, lossScope, clock, fileWork);
+        recovery = new LossDetection(peers, voting, memberFile, ledger, lossScope, clock, fileWork);
         introductions = new Introductions(peers, voting, recovery,
                 new PeerRemovals(peers, voting, formerGroups, ledger, heartbeats,
                         groups.view(RunningNode::reads), nodeLoop),

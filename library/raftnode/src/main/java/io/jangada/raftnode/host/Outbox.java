@@ -3,7 +3,7 @@ package io.jangada.raftnode.host;
 
 import io.jangada.network.Network;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.recovery.Fence;
+import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupPart;

@@ -55,7 +55,7 @@ final class PeerMessageHandler implements NetworkListener {
         switch (message) {
             case PeerMessage.Introduction introduction -> introduced(from, introduction, reply);
             case PeerMessage.HostHeartbeat heartbeat -> host.heartbeats.receive(from, heartbeat);
-            case PeerMessage.RecoveryAnswer answer -> host.introductions.receive(from, answer);
+            case PeerMessage.ReportAnswer answer -> host.introductions.receive(from, answer);
             case PeerMessage.ReportPage page -> {
                 recoveries.tell(page.report().asks().named(), reply);
                 host.introductions.receive(from, page, reply);

@@ -16,7 +16,7 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
-import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.wire.internal.FieldReader;

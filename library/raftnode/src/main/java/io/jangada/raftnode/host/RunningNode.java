@@ -28,8 +28,8 @@ import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.checks.OwnChecksum;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.leadership.Leadership;
+import io.jangada.raftnode.log.GroupLoader;
 import io.jangada.raftnode.log.GroupLog;
-import io.jangada.raftnode.log.GroupRecovery;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Loggers;
@@ -41,10 +41,10 @@ import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.proposals.SessionProposals;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.Reads;
-import io.jangada.raftnode.recovery.Fence;
-import io.jangada.raftnode.recovery.FounderCheck;
-import io.jangada.raftnode.recovery.Recovery;
-import io.jangada.raftnode.recovery.VotingRight;
+import io.jangada.raftnode.repair.Fence;
+import io.jangada.raftnode.repair.FounderCheck;
+import io.jangada.raftnode.repair.ReportedGroup;
+import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.snapshots.FileSets;
@@ -106,7 +106,7 @@ public final class RunningNode<R> {
     final Snapshots snapshots;
     final MembershipCalls membership;
     final Leadership leadership;
-    final Recovery recovery;
+    final ReportedGroup recovery;
 
     final SessionProposals<R> sessions;
     final OwnSession ownSession;
@@ -129,12 +129,12 @@ public final class RunningNode<R> {
     private volatile boolean isOpen;
 
     /**
-     * Recovers a group, which does nothing before {@link #start}. Blocks while it reads the disk.
+     * Loads a group, which does nothing before {@link #start}. Blocks while it reads the disk.
      *
      * @param choice the generation that this start has chosen
      */
     RunningNode(OpenHost host, GroupConfig config, StateMachine<R> machine, Agreement agreement,
-            GroupRecovery.LogWriter marks, FounderCheck.Choice choice) throws IOException {
+            GroupLoader.LogWriter marks, FounderCheck.Choice choice) throws IOException {
         this.host = host;
         this.machine = machine;
         long id = config.group();
@@ -157,13 +157,13 @@ public final class RunningNode<R> {
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         Bindings bindings = new Bindings(id, host.bindings);
-        var recovered = new GroupRecovery(config, guarded, host.snapshots.store(), marks,
+        var loaded = new GroupLoader(config, guarded, host.snapshots.store(), marks,
                 memberId, host.writer, host.memberFile::add, host.storedMembers::hadOthers,
-                host.bursts, bindings, saves == null ? null : saves.root()).recover(storage,
-                        sets == null ? GroupRecovery.FileRestore.NONE : sets::recover, agreement);
-        AppliedState applied = recovered.applied();
+                host.bursts, bindings, saves == null ? null : saves.root()).load(storage,
+                        sets == null ? GroupLoader.FileRestore.NONE : sets::recover, agreement);
+        AppliedState applied = loaded.applied();
         EntryId end = new EntryId(storage.durable().term(),
-                recovered.lacksState() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
+                loaded.lacksState() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
         host.strays.start(id, end);
         if (FirstTerm.mayGoBack(storage.initialState().hardState()) && end.index() == 0) {
             storage.setHardState(HardState.EMPTY); // The disk keeps its term until a peer has told another one.
@@ -173,7 +173,7 @@ public final class RunningNode<R> {
         GroupEngine engine = new GroupEngine(host, this);
         Consumer<GroupEffect> effects = engine::perform;
         timeline = new Timeline(host.settings.tracing(), memberId, host.clock);
-        core = new RawNode(CoreConfig.of(config, memberId, recovered, random.nextLong(),
+        core = new RawNode(CoreConfig.of(config, memberId, loaded, random.nextLong(),
                 timeline.tracer(engine)));
         var health = new PeerHealth(id, host.peers, host.heartbeats,
                 peer -> host.ledger.log(peer, recovery()).isIntact(group().status().membership()));
@@ -189,8 +189,8 @@ public final class RunningNode<R> {
                 host.introductions.versions(), setup, host.network(), host.instruments, random);
         applier = new EntryApplier<>(group, loop, guarded, applyLoop, applied.index(), agreement,
                 host.writer, proposals, timeline);
-        var start = new VotingRight.Start(config, memberId, end, recovered.lastChange(),
-                random.nextLong(), recovered.lacksState(), recovered.mayHaveLed(memberId));
+        var start = new VotingRight.Start(config, memberId, end, loaded.lastChange(),
+                random.nextLong(), loaded.lacksState(), loaded.mayHaveLed(memberId));
         recovery = host.recovery.newGroup(group, loop, loop::handle, effects, storage, start,
                 bindings, node::status);
         reads = new Reads(group, loop, effects, applyLoop, storage, applier, host.suspendableClock,
@@ -392,7 +392,7 @@ public final class RunningNode<R> {
         return membership;
     }
 
-    public Recovery recovery() {
+    public ReportedGroup recovery() {
         return recovery;
     }
 

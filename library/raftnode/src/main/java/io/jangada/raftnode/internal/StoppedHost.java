@@ -16,12 +16,12 @@ import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.log.GroupRecovery;
+import io.jangada.raftnode.log.GroupLoader;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.log.TailEnd;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
-import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.wal.SnapshotStore;
@@ -88,9 +88,9 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     public GroupExport applyWholeLog(long group, StateMachine<?> machine) throws IOException {
         GroupConfig config = configAlone(group);
         StoredGroup stored = Wal.readLazily(disk, walDirectory, WalConfig.DEFAULT, identity, group);
-        GroupRecovery.Recovered recovered;
+        GroupLoader.Loaded recovered;
         try (SnapshotStore snapshots = openSnapshots()) {
-            recovered = GroupRecovery.stopped(config, machine, snapshots,
+            recovered = GroupLoader.stopped(config, machine, snapshots,
                     (resets, mark, hardState) -> {}, stored);
         }
         TailEnd end = TailEnd.read(recovered, stored, page -> page.applyTo(machine, config));
@@ -116,7 +116,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         try (Wal wal = Wal.openLazily(disk, walDirectory, config, identity, Runnable::run);
                 SnapshotStore snapshots = openSnapshots()) {
             long self = identity.memberId();
-            GroupRecovery.Recovered recovered = GroupRecovery.stopped(configAlone(group), machine,
+            GroupLoader.Loaded recovered = GroupLoader.stopped(configAlone(group), machine,
                     snapshots, (resets, mark, hardState) -> {
                         wal.mark(group, mark);
                         wal.append(group, hardState, List.of());

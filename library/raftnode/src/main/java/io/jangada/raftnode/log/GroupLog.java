@@ -69,7 +69,7 @@ public final class GroupLog implements GroupPart, WalClient {
     private @Nullable Eviction eviction;
     private boolean isTrimScheduled;
     private long useCount;
-    /** Whether the disk still has a log that begins beyond the state, and that the {@link GroupRecovery} has left out. */
+    /** Whether the disk still has a log that begins beyond the state, and that the {@link GroupLoader} has left out. */
     private boolean keepsUnusedLog;
     /** The number of submitted appends that are not done. */
     private int openCount;

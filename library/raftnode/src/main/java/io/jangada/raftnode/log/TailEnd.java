@@ -17,16 +17,16 @@ public record TailEnd(AppliedState state, long uncommittedCount) {
     private static final long PAGE_BYTES = 4 << 20;
 
     /** Reads the tail page by page, since it may be larger than the heap, and gives each page to {@code reader}. Blocks. */
-    public static TailEnd read(GroupRecovery.Recovered recovered, StoredGroup stored,
+    public static TailEnd read(GroupLoader.Loaded loaded, StoredGroup stored,
             Consumer<LogTail> reader) throws IOException {
-        long commit = recovered.storage().initialState().hardState().commit();
-        AppliedState state = recovered.applied();
+        long commit = loaded.storage().initialState().hardState().commit();
+        AppliedState state = loaded.applied();
         long uncommittedCount = 0;
-        while (state.index() < recovered.storage().lastIndex()) {
+        while (state.index() < loaded.storage().lastIndex()) {
             LogTail page = new LogTail(state, stored.read(state.index() + 1, PAGE_BYTES));
             Invariant.check(!page.entries().isEmpty(),
                     "the WAL is missing entry %s, although the log ends at index %s",
-                    state.index() + 1, recovered.storage().lastIndex());
+                    state.index() + 1, loaded.storage().lastIndex());
             reader.accept(page);
             state = new AppliedState(page.last(), page.members());
             uncommittedCount += page.summary(commit).uncommittedCount();

@@ -213,7 +213,7 @@ public final class Group {
         publish(new GroupEffect.Notify(one -> one.removedBy(peer)));
     }
 
-    public void recoveryAdvanced(boolean mayVote) {
+    public void votingRightChanged(boolean mayVote) {
         List<GroupEffect> effects = new ArrayList<>();
         if (votes != mayVote) {
             votes = mayVote;

@@ -225,8 +225,8 @@ public sealed interface GroupEvent {
     /** This member is on its own in the group, and has heard another leader. */
     record RivalHeard(Member leader, boolean knewLostRun) implements FromPeers, Quiet {}
 
-    /** The peers' answers have advanced this member's recovery, and it may vote or not. */
-    record RecoveryAdvanced(boolean votes) implements FromPeers, Quiet, EvenIfStopped {}
+    /** The peers' answers have changed this member's {@code VotingRight}. */
+    record VotingRightChanged(boolean votes) implements FromPeers, Quiet, EvenIfStopped {}
 
     /** {@code peer} has refused the entries after {@code index}, where the log begins. */
     record StartRefused(long peer, long index) implements FromPeers {}

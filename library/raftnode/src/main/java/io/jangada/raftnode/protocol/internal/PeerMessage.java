@@ -47,7 +47,7 @@ public sealed interface PeerMessage {
 
         public static final MessageTable<PeerMessage> TABLE = new MessageTable<>(RETIRED, List.of(
                 new Kind<>(1, V1, Introduction.class, Introduction::read),
-                new Kind<>(2, V1, RecoveryAnswer.class, RecoveryAnswer::read),
+                new Kind<>(2, V1, ReportAnswer.class, ReportAnswer::read),
                 new Kind<>(6, V1, ProposalsRefused.class, ProposalsRefused::read),
                 new Kind<>(7, V1, Removed.class, Removed::read),
                 new Kind<>(8, V2, Question.class, Question::read),
@@ -199,7 +199,7 @@ public sealed interface PeerMessage {
      * @param usedGroups the groups that the sender stores, or in which it remembers the receiver's promises. It lists them only if it proves
      *     the loss of another directory; otherwise, and before version 7, they may be {@linkplain GroupSet#ANY any}
      */
-    record RecoveryAnswer(Run known, boolean isAlive, Map<Long, EntryId> promises,
+    record ReportAnswer(Run known, boolean isAlive, Map<Long, EntryId> promises,
             Set<Long> voterIn,
             Set<Long> strangerIn, Map<Long, Electorate> electorates,
             Map<Long, Binding> bindings, Run sender, GroupSet usedGroups) implements PeerMessage {
@@ -208,7 +208,7 @@ public sealed interface PeerMessage {
         public static final int ELECTORATES_BYTES_MAX = 24 << 10;
         private static final int VOTERS_MAX = 1_000;
 
-        public RecoveryAnswer {
+        public ReportAnswer {
             promises = Map.copyOf(promises);
             voterIn = Set.copyOf(voterIn);
             strangerIn = Set.copyOf(strangerIn);
@@ -233,7 +233,7 @@ public sealed interface PeerMessage {
             }
         }
 
-        private static RecoveryAnswer read(FieldReader in) {
+        private static ReportAnswer read(FieldReader in) {
             Run known = Run.read(in);
             boolean isAlive = in.flag();
             var promises = in.map(GroupSet.COUNT_MAX, in::entryId);
@@ -241,7 +241,7 @@ public sealed interface PeerMessage {
             var strangerIn = in.set(GroupSet.COUNT_MAX, in::int64);
             var electorates = in.map(GroupSet.COUNT_MAX,
                     () -> new Electorate(in.int64(), in.set(VOTERS_MAX, in::int64)));
-            return new RecoveryAnswer(known, isAlive, promises, voterIn, strangerIn, electorates,
+            return new ReportAnswer(known, isAlive, promises, voterIn, strangerIn, electorates,
                     in.hasMore() ? in.map(GroupSet.COUNT_MAX, () -> Binding.read(in)) : Map.of(),
                     in.hasMore() ? Run.read(in) : Run.NONE,
                     in.hasMore() ? GroupSet.read(in) : GroupSet.ANY);
@@ -288,7 +288,7 @@ public sealed interface PeerMessage {
      * @param lacksPages whether the sender lacks earlier pages; the receiver then reports all shared groups again
      */
     record PageAnswer(Run run, long number, boolean lacksPages,
-            RecoveryAnswer answer) implements PeerMessage {
+            ReportAnswer answer) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {
             run.write(out);
@@ -296,7 +296,7 @@ public sealed interface PeerMessage {
         }
 
         private static PageAnswer read(FieldReader in) {
-            return new PageAnswer(Run.read(in), in.int64(), in.flag(), RecoveryAnswer.read(in));
+            return new PageAnswer(Run.read(in), in.int64(), in.flag(), ReportAnswer.read(in));
         }
     }
 

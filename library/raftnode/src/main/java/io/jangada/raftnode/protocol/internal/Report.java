@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * @param run the sender's current run
  * @param follows the sender's run that the receiver has recorded, if the sender's directory remembers it; otherwise {@link Run#NONE}
  * @param known the receiver's run that the sender has recorded; {@link Run#NONE} if there is none
- * @param asks the groups about which the sender wants a {@link PeerMessage.RecoveryAnswer}
+ * @param asks the groups about which the sender wants a {@link PeerMessage.ReportAnswer}
  * @param durable by group, the term and the commit index on the sender's disk
  * @param losses the groups in which the sender has lost data
  * @param logIds by group, the ID of the sender's log, unless that is 0; since version 6

@@ -12,7 +12,7 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
-import io.jangada.raftnode.protocol.internal.PeerMessage.RecoveryAnswer;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.MessageTable;
@@ -53,7 +53,7 @@ class PeerMessageTest {
             Map.of(4L, new Report.Loss(8, true)));
     private static final List<HostPort> ADDRESSES = List.of(new HostPort("::1", 2380),
             new HostPort("peer.example", 1));
-    private static final RecoveryAnswer RECOVERY_ANSWER = new RecoveryAnswer(new Run(3, 9), true,
+    private static final ReportAnswer RECOVERY_ANSWER = new ReportAnswer(new Run(3, 9), true,
             Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
             Map.of(1L, new Electorate(9, Set.of(1L, 4L))), Map.of(), Run.NONE, GroupSet.ANY);
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
@@ -70,7 +70,7 @@ class PeerMessageTest {
             new PeerMessage.ChangeWanted(-5, 7, new ChangeRequest(ChangeRequest.Verb.UPDATE, 0, 4,
                     ADDRESSES, Duration.ZERO, Bytes.utf8("rack"))),
             new ReportPage(9, 2, true, BOUND, Set.of(-1L)),
-            new RecoveryAnswer(new Run(3, 9), true, RECOVERY_ANSWER.promises(), Set.of(1L),
+            new ReportAnswer(new Run(3, 9), true, RECOVERY_ANSWER.promises(), Set.of(1L),
                     Set.of(2L),
                     RECOVERY_ANSWER.electorates(),
                     Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)), new Run(4, -2),
@@ -162,7 +162,7 @@ class PeerMessageTest {
         samples.put("introduction", new Introduction(BOUND, ADDRESSES, 3, GroupSet.NONE, 0,
                 Skips.NONE, true, true, true, Stalls.NONE, true, 6));
         samples.put("reportPage", new ReportPage(9, 2, true, BOUND, Set.of(-1L)));
-        samples.put("recoveryAnswer", new RecoveryAnswer(new Run(3, 9), true, Map.of(), Set.of(),
+        samples.put("recoveryAnswer", new ReportAnswer(new Run(3, 9), true, Map.of(), Set.of(),
                 Set.of(), Map.of(), Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)),
                 new Run(4, -2), GroupSet.ANY));
         samples.put("historyWanted", new PeerMessage.HistoryWanted(-5, 7, 2, List.of(4L, 3L)));
@@ -179,9 +179,9 @@ class PeerMessageTest {
 
     @Test
     void senderOfAnAnswerFollowsTheBytesOfEarlierReleases() {
-        RecoveryAnswer old = RECOVERY_ANSWER;
+        ReportAnswer old = RECOVERY_ANSWER;
         assertEncoding(
-                new RecoveryAnswer(old.known(), old.isAlive(), old.promises(), old.voterIn(),
+                new ReportAnswer(old.known(), old.isAlive(), old.promises(), old.voterIn(),
                         old.strangerIn(), old.electorates(), Map.of(), new Run(4, 2), GroupSet.ANY),
                 sample(V4, "recoveryAnswer")
                         .concat(hex("00000000" + "0000000000000004" + "0000000000000002")));
@@ -358,9 +358,9 @@ class PeerMessageTest {
         Set<Long> all = Set.copyOf(numbers(GroupSet.COUNT_MAX));
         int electorateBytes = Integer.BYTES + 3 * Long.BYTES;
         assertFits(new PageAnswer(new Run(1, 2), 9, true,
-                new RecoveryAnswer(Run.NONE, true, byGroup(all.size(), EntryId.ZERO),
+                new ReportAnswer(Run.NONE, true, byGroup(all.size(), EntryId.ZERO),
                         Set.copyOf(numbers(512)), all, // A member reports at most so many losses.
-                        byGroup(RecoveryAnswer.ELECTORATES_BYTES_MAX / electorateBytes,
+                        byGroup(ReportAnswer.ELECTORATES_BYTES_MAX / electorateBytes,
                                 new Electorate(1, Set.of(1L))),
                         Map.of(), new Run(4, -2), GroupSet.ANY)));
     }

@@ -5,7 +5,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.internal.GroupInternals;
-import io.jangada.raftnode.recovery.MemberRecord;
+import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.wal.SlotFile;
 import java.io.IOException;

@@ -1,0 +1,464 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.log;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.HardState;
+import io.jangada.raft.model.Snapshot;
+import io.jangada.raft.storage.SlabPool;
+import io.jangada.raft.storage.SnapshotOutOfDateException;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
+import io.jangada.raftnode.state.Agreement;
+import io.jangada.raftnode.state.Bindings;
+import io.jangada.raftnode.storage.FairScheduler;
+import io.jangada.raftnode.storage.GroupStorage;
+import io.jangada.raftnode.storage.LogMemory;
+import io.jangada.raftnode.storage.WalWriter;
+import io.jangada.wal.SnapshotFile;
+import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.StoredGroup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads a group from the disk, or begins a new one.
+ *
+ * <p>Every initial member of a new group writes a mark with the initial members at index 1, term 1,
+ * as if the log had begun with an entry that is applied and compacted (etcd raft 3.7: a storage
+ * that starts with a configuration). A member that joins later does not have index 1, so it gets a
+ * snapshot, which has the members. The mark is durable before {@link StateMachine#initialize}:
+ * after a crash in between, the next start calls that again.
+ *
+ * <p>If the log has other groups and the new group has other members, the start only queues the mark. So many starts share one force.
+ * The member promises nothing before the mark is durable: each vote and acknowledgement needs a higher term, whose record follows the
+ * mark. A crash may then leave an initialized state without a log, and the next start writes the mark again. If an older copy of the log
+ * is the real cause, the peers reveal the loss, as they do for a state in memory.
+ *
+ * <p>The state comes from the state machine's own storage if that has all entries up to the log's
+ * mark, otherwise from the newest snapshot file. A file from another member may be ahead of the
+ * log, if this member crashed before it wrote the log's mark. Its entries are committed, so the
+ * loader first writes the mark.
+ *
+ * <p>Belongs to the thread that starts the group; it writes the log through the WAL loop.
+ */
+public final class GroupLoader {
+    private static final Logger LOGGER = Loggers.named("log.GroupRecovery");
+
+    /** Writes to the log and forces it. */
+    public interface LogWriter {
+        /**
+         * Lets the group's log begin after {@code mark}.
+         *
+         * @param resets whether to remove the existing log first; then the mark may be before
+         *     the current one
+         */
+        void write(boolean resets, SnapshotMark mark, HardState hardState) throws IOException;
+    }
+
+    /**
+     * The loaded log and state of a group.
+     *
+     * @param storage the stable log, with the configuration of {@code applied}
+     * @param applied the state that the state machine has
+     * @param lastChange the index of the last change of membership that is committed and not
+     *     applied; 0 if there is none
+     * @param lacksState whether the disk has an intact log that begins beyond the state; {@code storage} lacks that log
+     */
+    public record Loaded(GroupStorage storage, AppliedState applied, long lastChange,
+            boolean lacksState) {
+        /** Whether {@code member} may have written the log's last entries itself. A higher term clears its vote, and keeps them. */
+        public boolean mayHaveLed(long member) {
+            long vote = storage.initialState().hardState().vote();
+            return !lacksState
+                    && (vote == member
+                            || (vote == 0 && storage.lastIndex() >= storage.firstIndex()));
+        }
+    }
+
+    /** Repeats a restore of files that a crash has interrupted. */
+    public interface FileRestore {
+        /** For a state machine without file snapshots. */
+        FileRestore NONE = (machine, held, mark) -> held;
+
+        /** Returns the position of {@code machine}, which has recovered {@code held}. The log begins after {@code mark}. */
+        AppliedState recover(StateMachine<?> machine, AppliedState held, EntryId mark)
+                throws IOException;
+    }
+
+    private record Host(long memberId, WalWriter writer, LongConsumer lost, LongPredicate hadOthers,
+            LogLevels levels, Bindings bindings, @Nullable Path saves) {}
+
+    private static final long PAGE_BYTES = 1 << 20;
+
+    private final GroupConfig config;
+    private final StateMachine<?> machine;
+    private final SnapshotStore snapshots;
+    private final LogWriter marks;
+    private final StoredGroup stored;
+    /** Null without a host. */
+    private final @Nullable Host host;
+    /** Whether {@link #mark} is that of a new group, and the log has not received it yet. */
+    private boolean owesMark;
+    private boolean lacksState;
+    private SnapshotMark mark = SnapshotMark.NONE;
+    private HardState hardState = HardState.EMPTY;
+    private long lastIndex;
+
+    /**
+     * For a group that starts on an open host.
+     *
+     * @param lost records that this member has lost data of a group
+     * @param hadOthers whether a group had other members after its last change
+     * @param bindings gets the bindings of the committed entries
+     * @param saves the directory of the saves; null unless the state is a {@code DirectoryState}
+     */
+    public GroupLoader(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
+            LogWriter marks, long memberId, WalWriter writer, LongConsumer lost,
+            LongPredicate hadOthers, LogLevels levels, Bindings bindings, @Nullable Path saves) {
+        this(config, machine, snapshots, writer.stored(config.group()), marks,
+                new Host(memberId, writer, lost, hadOthers, levels, bindings, saves));
+    }
+
+    private GroupLoader(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
+            StoredGroup stored, LogWriter marks, @Nullable Host host) {
+        this.config = config;
+        this.machine = machine;
+        this.snapshots = snapshots;
+        this.stored = stored;
+        this.marks = marks;
+        this.host = host;
+    }
+
+    /** Like {@link #load}, without a host. {@code config} names only this member, so no log is reset. */
+    public static Loaded stopped(GroupConfig config, StateMachine<?> machine,
+            SnapshotStore snapshots, LogWriter marks, StoredGroup stored) throws IOException {
+        var storage = new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0),
+                config.limits().logBytesMax(), new LogMemory(PAGE_BYTES),
+                new FairScheduler(Runnable::run, Runnable::run, peer -> false).newFlow());
+        return new GroupLoader(config, machine, snapshots, stored, marks, null)
+                .load(storage, FileRestore.NONE, null);
+    }
+
+    /**
+     * Reads the disk, and makes the state machine match the log.
+     *
+     * @param storage is empty, and gets the log
+     * @param agreement null without a host
+     * @throws IOException if the disk fails, or if state and log do not match and no other
+     *     member can help
+     */
+    public Loaded load(GroupStorage storage, FileRestore files, @Nullable Agreement agreement)
+            throws IOException {
+        readLog();
+        AppliedState applied = files.recover(machine, machine.recover(), mark.id());
+        if (mark.index() == 0 && hardState.isEmpty()) {
+            maybeBegin(applied);
+        }
+        if (applied.index() < Math.max(mark.index(), 1)) {
+            applied = fromFile(applied);
+        }
+        checkGeneration(applied);
+        if (applied.index() > lastIndex) {
+            beginAnew(applied, "group " + config.group() + ": the state machine has applied entry "
+                    + applied.last() + ", but the log ends at index "
+                    + lastIndex
+                    + ": the log and the state do not match. One of them may be an older copy");
+        }
+        if (host != null && hardState.isEmpty()) {
+            recordJoin();
+        }
+        if (agreement != null) {
+            agreement.recovered(mark.id(), lastIndex);
+        }
+        fill(storage, applied, agreement);
+        if (owesMark
+                && !requireNonNull(host).writer().maybeBegin(config.group(), mark, hardState)) {
+            rewrite(false, mark);
+        }
+        return new Loaded(storage, applied, Math.max(lastChange(storage, applied), ownBinding()),
+                lacksState);
+    }
+
+    /* Before the entry that has bound this log, the member would take the place of its former log. A log without that entry is not the bound one. */
+    private long ownBinding() {
+        if (host == null) {
+            return 0;
+        }
+        Bindings bindings = host.bindings();
+        bindings.retainGeneration(hardState.term());
+        if (bindings.ownLogId() <= lastIndex) {
+            return bindings.ownLogId();
+        }
+        if (!lacksState) {
+            host.lost().accept(config.group());
+        }
+        return 0;
+    }
+
+    /** Begins the empty log of an initial member. */
+    private void maybeBegin(AppliedState applied) throws IOException {
+        boolean mayQueue = host != null && host.writer().hasGroups() && config.members().size() > 1;
+        if (applied.index() == 0 && config.start() == GroupStart.NEW) {
+            moveTo(false, new SnapshotMark(Generations.BOOTSTRAP, initialMembers()));
+            owesMark = true;
+        } else if (mayQueue && applied.last().equals(Generations.BOOTSTRAP)
+                && applied.confState().voters().size() > 1) {
+            moveTo(false, new SnapshotMark(applied.last(), applied.confState()));
+            owesMark = true;
+        }
+        if (owesMark && !mayQueue) {
+            rewrite(false, mark);
+        }
+    }
+
+    /* No start founds a group that has a term, not even in an earlier release. */
+    private void recordJoin() throws IOException {
+        hardState = new HardState(Generations.BOOTSTRAP.term(), 0, 0);
+        rewrite(false, SnapshotMark.NONE);
+    }
+
+    private void checkGeneration(AppliedState held) throws IOException {
+        int range = Generations.range(held.last().term());
+        // A member that has lost all may have moved on from the beginning of a group: see Fence.
+        boolean hasMovedOn = Generations.isEmptyStart(mark.id()) && held.last().equals(mark.id());
+        boolean isSuperseded = Generations.supersedes(hardState.term(),
+                new EntryId(mark.id().term(), lastIndex));
+        if (held.index() > 0 && !hasMovedOn && !isSuperseded
+                && range < Generations.range(hardState.term())) {
+            throw new IOException("group " + config.group()
+                    + " was re-created or recovered, but its state machine still holds the state of an earlier"
+                    + " group with this number. The log is from "
+                    + Generations.describe(Generations.range(hardState.term()))
+                    + ", and the state is from "
+                    + Generations.describe(range)
+                    + ". The generation increases with each re-creation or recovery. To continue, move that state"
+                    + " away, and start the group with an empty state machine");
+        }
+    }
+
+    private long lastChange(GroupStorage storage, AppliedState applied) {
+        long last = 0;
+        long next = storage.nextConfChange(applied.index() + 1);
+        while (next <= hardState.commit()) {
+            last = next;
+            next = storage.nextConfChange(next + 1);
+        }
+        return last;
+    }
+
+    private void readLog() throws IOException {
+        mark = stored.mark();
+        hardState = stored.hardState();
+        lastIndex = stored.lastIndex();
+        /*
+         * These entries have an earlier term than the mark. Terms never decrease along a log, so
+         * the entries come from the log that a snapshot replaced.
+         */
+        if (lastIndex > mark.index() && !Generations.isEmptyStart(mark.id())
+                && term(mark.index() + 1) < mark.id().term()) {
+            lastIndex = mark.index();
+        }
+    }
+
+    private long term(long index) throws IOException {
+        return stored.read(index, 0).get(0).term();
+    }
+
+    private AppliedState fromFile(AppliedState held) throws IOException {
+        Optional<SnapshotFile> newest = snapshots.newest(config.group());
+        if (newest.isPresent() && newest.get().id().index() >= mark.index()
+                && newest.get().id().index() > held.index()) {
+            return restore(newest.get());
+        }
+        checkGeneration(held);
+        if (mark.index() > held.index() && !Generations.isEmptyStart(mark.id())) {
+            beginAnew(held, "group " + config.group() + ": the log starts after entry "
+                    + mark.id() + ", but " + describeMissing(held));
+        }
+        if (!Generations.isEmptyStart(mark.id())) {
+            return held;
+        }
+        AppliedState first = new AppliedState(mark.id(), mark.confState());
+        machine.initialize(first);
+        return first;
+    }
+
+    private String describeMissing(AppliedState held) throws IOException {
+        String missing = host != null && host.saves() != null
+                ? "there is no saved state in " + host.saves()
+                : "the state machine has only applied entries up to " + held.last()
+                        + ", and there is no intact snapshot file in " + snapshots.directory();
+        return missing + " that contains the missing entries"
+                + (snapshots.broken().isEmpty()
+                        ? ""
+                        : "; these snapshot files were set aside as corrupt: "
+                                + snapshots.broken());
+    }
+
+    private AppliedState restore(SnapshotFile file) throws IOException {
+        AppliedState at = new AppliedState(file.id(), file.confState());
+        if (!logHas(file.id())) {
+            rewrite(false, new SnapshotMark(file.id(), file.confState()));
+        }
+        try (InputStream in = file.open()) {
+            machine.restore(at, in);
+        }
+        return at;
+    }
+
+    private boolean logHas(EntryId id) throws IOException {
+        if (id.index() == mark.index()) {
+            return id.equals(mark.id());
+        }
+        return id.index() > mark.index() && id.index() <= lastIndex
+                && term(id.index()) == id.term();
+    }
+
+    /**
+     * Lets the log begin after the state that the state machine has. This member has lost the later
+     * entries, and its peers must send them. If the state machine has no state of a new group, the
+     * group begins again on this member. But a {@code DirectoryState} would drop its own files for that, so it waits for a snapshot.
+     *
+     * <p>Entries beyond the state may be the last copy: every member may have started without its state. So they stay on the disk, until
+     * {@link GroupLog} gets a leader's. Only then has this member lost a promise.
+     *
+     * @param flaw the problem
+     * @throws IOException if the group has no other member
+     */
+    private void beginAnew(AppliedState held, String flaw) throws IOException {
+        if (host == null || isOnlyVoter(host, held)) {
+            throw new IOException(flaw
+                    + ". As far as this member knows, there is no other member that could repair this one. Keep this"
+                    + " member's files, and use the first remedy that applies. (1) If you still"
+                    + " have the missing files, put back the state machine's files or the WAL. (2) If those files"
+                    + " are lost and another member leads, remove this member and add it again."
+                    + " (3) If no member can become leader, recover the group on a member that has the data."
+                    + " (4) Only if no member has the data, restore a backup into new directories");
+        }
+        LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
+                flaw + ". The other members will repair this one if they can elect a leader."
+                        + " If they cannot, put back the state machine's files or the WAL, whichever is missing");
+        lacksState = held.index() <= lastIndex;
+        if (!lacksState) {
+            host.lost().accept(config.group());
+            rewrite(true, new SnapshotMark(held.last(), held.confState()));
+        } else if (held.index() > 0) {
+            moveTo(true, new SnapshotMark(held.last(), held.confState()));
+        } else {
+            moveTo(true,
+                    config.start() == GroupStart.NEW && !OnlyVoter.isByConfig(config)
+                            && Generations.range(hardState.term()) == 0 && host.saves() == null
+                                    ? new SnapshotMark(Generations.BOOTSTRAP, initialMembers())
+                                    : SnapshotMark.NONE);
+        }
+    }
+
+    /* A member that has joined may name only itself for good. So that list counts only if the disk shows no other voter. */
+    private boolean isOnlyVoter(Host on, AppliedState held) throws IOException {
+        if (held.index() > lastIndex) {
+            return OnlyVoter.isByConfig(config) && OnlyVoter.is(on.memberId(), held.confState());
+        }
+        return (OnlyVoter.isByConfig(config) && !showsOthers(on))
+                || OnlyVoter.isByLog(on.memberId(), stored);
+    }
+
+    /*
+     * Two other voters may elect a leader without this member. The log names them, because a crash may leave the group's address file
+     * missing or outdated. Without two such voters, the file and the log's mark must both show other members.
+     */
+    private boolean showsOthers(Host on) throws IOException {
+        return OnlyVoter.otherVoters(on.memberId(), stored).size() >= 2
+                || (on.hadOthers().test(config.group())
+                        && !OnlyVoter.is(on.memberId(), mark.confState()));
+    }
+
+    /** Lets the log begin after {@code begin}, durably. */
+    private void rewrite(boolean resets, SnapshotMark begin) throws IOException {
+        moveTo(resets, begin);
+        marks.write(resets, mark, hardState);
+        owesMark = false;
+    }
+
+    private void moveTo(boolean resets, SnapshotMark begin) {
+        long term = Math.max(hardState.term(), begin.id().term());
+        long vote = term == hardState.term() ? hardState.vote() : 0;
+        hardState = new HardState(term, vote, resets
+                ? begin.index()
+                : Math.max(hardState.commit(), begin.index()));
+        mark = begin;
+        lastIndex = begin.index();
+    }
+
+    private ConfState initialMembers() {
+        return ConfState.ofVoters(
+                config.members().stream().map(Member::id).distinct().sorted().toList());
+    }
+
+    /**
+     * The storage must have the configuration at the last applied entry, because later changes are
+     * applied again.
+     */
+    private void fill(GroupStorage storage, AppliedState applied, @Nullable Agreement agreement)
+            throws IOException {
+        if (mark.index() > 0) {
+            try {
+                storage.applySnapshot(
+                        new Snapshot(mark.id(), applied.confState(), Bytes.EMPTY));
+            } catch (SnapshotOutOfDateException e) {
+                throw new IllegalStateException(
+                        "internal error: an empty log storage rejected a snapshot as outdated; please report this error",
+                        e);
+            }
+        }
+        /* The log may lack the latest commit index, but applied entries are committed. */
+        storage.setHardState(new HardState(hardState.term(), hardState.vote(),
+                Math.max(hardState.commit(), applied.index())));
+        while (storage.lastIndex() < lastIndex) {
+            List<Entry> page = stored.read(storage.lastIndex() + 1, PAGE_BYTES);
+            if (agreement != null) {
+                replay(page, applied.index(), agreement);
+            }
+            if (host != null) {
+                long commit = Math.max(hardState.commit(), applied.index());
+                page.stream().filter(entry -> entry.index() <= commit)
+                        .forEach(host.bindings()::replay);
+            }
+            storage.appendRecovered(page);
+        }
+    }
+
+    /* Refuses a program that does not fit a committed command. The apply loop never sees the commands that the state already has. */
+    private void replay(List<Entry> page, long appliedIndex, Agreement agreement) {
+        for (Entry entry : page) {
+            if (entry.index() <= Math.max(hardState.commit(), appliedIndex)
+                    && Envelope.isCommand(entry) && !config.skippedEntries().contains(entry.id())) {
+                agreement.check(entry);
+                if (entry.index() <= appliedIndex) {
+                    agreement.applied(entry);
+                }
+            }
+        }
+    }
+}

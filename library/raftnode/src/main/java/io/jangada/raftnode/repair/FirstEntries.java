@@ -1,0 +1,163 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.repair;
+
+import io.jangada.raft.model.Snapshot;
+import io.jangada.raftnode.protocol.internal.Electorate;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares this member's list of founders with the lists of its peers. A log without committed entries has its members from the
+ * configuration, so it takes a leader's entries only if that leader names the same members at the same index. Otherwise it needs a
+ * snapshot, which has the true members. Thread-safe: a concurrent map, and volatile fields.
+ */
+public final class FirstEntries {
+    /** What a peer's answers say about this member's list. Without a verdict, none has named voters of this generation. */
+    private enum Verdict {
+        ASKED_AGAIN, SAME, OTHER
+    }
+
+    private final Group group;
+    private final Inbox inbox;
+    private final VotingRight right;
+    private final LongPredicate isCommitKnown;
+    private final Map<Long, Verdict> verdicts = new ConcurrentHashMap<>(2);
+    /** By peer, the other founders that it has named. Replaced by the node loop, read by any thread. */
+    private volatile Map<Long, Electorate> otherLists = Map.of();
+    /** Written and read by the network's threads. */
+    private volatile boolean isConfirmed;
+
+    /** @param isCommitKnown whether this member or the given peer has a committed entry; thread-safe */
+    public FirstEntries(Group group, Inbox inbox, VotingRight right, LongPredicate isCommitKnown) {
+        this.isCommitKnown = isCommitKnown;
+        this.group = group;
+        this.inbox = inbox;
+        this.right = right;
+    }
+
+    /**
+     * Takes the voters from the answer of {@code peer}, before that answer counts. Node loop.
+     *
+     * @param isOlder whether the peer runs 0.5.0 or earlier. It then names only voters that have changed, so its first list stays unchecked
+     */
+    void peerNames(long peer, @Nullable Electorate voters, boolean isOlder) {
+        Electorate own = group.status().electorate();
+        boolean wasAskedAgain = asks(peer);
+        Map<Long, Electorate> others = new HashMap<>(otherLists);
+        others.remove(peer);
+        if (voters != null && voters.index() == own.index() && !voters.equals(own)) {
+            others.put(peer, voters);
+        }
+        otherLists = Map.copyOf(others);
+        // Voters from before the beginning of the log are an earlier generation's.
+        if (wasAskedAgain || (voters != null && voters.index() >= own.index())) {
+            verdicts.put(peer,
+                    own.equals(voters) || (voters == null && isOlder)
+                            ? Verdict.SAME
+                            : Verdict.OTHER);
+        }
+        if (wasAskedAgain) {
+            inbox.post(new GroupEvent.ReportChanged());
+        }
+    }
+
+    /** Whether {@code peer} has founded the group with other members than this member, and no commit has decided that (docs/spec/FirstVotes.tla). */
+    public boolean hasOtherList(long peer) {
+        return otherLists.containsKey(peer) && !isCommitKnown.test(peer);
+    }
+
+    /** Explains why this founder exchanges no votes with a peer. */
+    public Optional<String> explainOtherList() {
+        return new TreeMap<>(otherLists).entrySet().stream()
+                .filter(other -> hasOtherList(other.getKey())).findFirst()
+                .map(other -> ("member %x bootstrapped the group with the voters %s, but this member bootstrapped"
+                        + " it with %s, so they do not vote for each other. "
+                        + adviceWithoutLeader())
+                        .formatted(other.getKey(), new TreeSet<>(other.getValue().voters()),
+                                group.status().confState().voters()));
+    }
+
+    /** Explains why this founder still asks, if {@code leader} has other members. A majority of its own list may never answer. */
+    public Optional<String> explainWait(long leader) {
+        return Optional.ofNullable(otherLists.get(leader))
+                .filter(ignored -> right.state() == VotingRight.State.ASKING)
+                .map(other -> describeOther(new TreeSet<>(other.voters())));
+    }
+
+    /* A plain retry would begin the next generation only on the founders whose list has changed. */
+    private String adviceWithoutLeader() {
+        boolean hasInitialState = Generations.range(group.status().term()) % 2 != 0;
+        return "If the group never accepted a write, you can re-create it. To do so, "
+                + (hasInitialState ? "first keep a copy of its initial state. Then " : "")
+                + "destroy the group on each initial member. Next, call RaftHost.create on each of them with"
+                + " identical member lists"
+                + (hasInitialState ? ", the copied initial state" : "")
+                + " and the generation argument "
+                + (Generations.of(group.status().term()) + 1) + ". Finally, start the group";
+    }
+
+    /** Whether this member needs another answer of {@code peer}. */
+    boolean asks(long peer) {
+        return verdicts.get(peer) == Verdict.ASKED_AGAIN;
+    }
+
+    /** The peers that this member {@link #asks}. */
+    List<Long> asked() {
+        return verdicts.containsValue(Verdict.ASKED_AGAIN)
+                ? verdicts.keySet().stream().filter(this::asks).toList()
+                : List.of();
+    }
+
+    /** Whether a leader's snapshot has confirmed this member's list. */
+    public boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /** Whether the answer of {@code peer} has named this member's list. */
+    public boolean isConfirmedBy(long peer) {
+        return verdicts.get(peer) == Verdict.SAME;
+    }
+
+    /** Whether the answer of {@code peer} has named other voters, or none although this member has asked again. */
+    public boolean isDeniedBy(long peer) {
+        return verdicts.get(peer) == Verdict.OTHER;
+    }
+
+    /** Asks {@code leader} again if it has answered before it started the group. */
+    public void maybeAskAgain(long leader) {
+        if (right.hasAnswerOf(leader)
+                && verdicts.putIfAbsent(leader, Verdict.ASKED_AGAIN) == null) {
+            inbox.post(new GroupEvent.ReportChanged());
+        }
+    }
+
+    /** Takes a leader's snapshot that has no entries either. If the log already begins there, the core ignores it, so the members must be equal. */
+    public void offered(Snapshot snapshot) {
+        if (snapshot.index() != group.status().membership().index()
+                || snapshot.confState().isEquivalentTo(group.status().confState())) {
+            isConfirmed = true;
+            return;
+        }
+        inbox.fail(new IllegalStateException(describeOther(snapshot.confState().voters())));
+    }
+
+    private String describeOther(Collection<Long> voters) {
+        return ("group %s was bootstrapped with the voters %s, but this member's configuration lists %s. If the"
+                + " other members are committing writes,"
+                + " destroy the group on this host, and start it with GroupStart.JOIN and an empty state. %s")
+                .formatted(group.id(), voters, group.status().confState().voters(),
+                        adviceWithoutLeader());
+    }
+}

@@ -1,0 +1,37 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.repair;
+
+import io.jangada.wal.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** An empty file in the log's {@code directory}, which says that this host has lost data at some time. All methods block. Immutable. */
+public record LossMark(Disk disk, Path directory) {
+    private static final String FILE = "lost-data";
+
+    /** Sets the mark if the member has run before, and has no log. Call this before the log opens: a new log would hide the loss. */
+    public void setIfLogIsGone() throws IOException {
+        if (disk.exists(directory.resolve(MemberRecord.FILE)) && !hasFile(".wal")) {
+            set();
+        }
+    }
+
+    boolean isLogSetAside() throws IOException {
+        return hasFile(".wal.damaged");
+    }
+
+    private boolean hasFile(String suffix) throws IOException {
+        return disk.list(directory).stream().anyMatch(name -> name.endsWith(suffix));
+    }
+
+    boolean isSet() throws IOException {
+        return disk.exists(directory.resolve(FILE));
+    }
+
+    void set() throws IOException {
+        if (!isSet()) {
+            disk.create(directory.resolve(FILE)).close();
+        }
+        disk.syncDirectory(directory);
+    }
+}

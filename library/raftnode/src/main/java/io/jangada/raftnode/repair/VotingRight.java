@@ -1,0 +1,459 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.repair;
+
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.loops.LogLevels;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Binding;
+import io.jangada.raftnode.protocol.internal.Electorate;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
+import io.jangada.raftnode.state.Bindings;
+import io.jangada.raftnode.state.GroupEvent;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this member may vote in a group. It votes, and its acknowledgements as a voter count, only in the state
+ * VOTING. {@linkplain io.jangada.raftnode.repair The package comment} explains why.
+ *
+ * <pre>
+ * state        event                                                     next state
+ * (start)      the disk has the record of a loss, or lacks the state     LOST_DATA
+ *              otherwise                                                 ASKING
+ * ASKING       enough peers have answered, and nothing is missing        VOTING
+ * any          a peer knows a run or a promise that is missing here      LOST_DATA
+ *              the group has bound this member to another log            LOST_DATA
+ * LOST_DATA    the binding that names this loss's token is applied       RECOVERED
+ *              an operator declares the group new                        ASKING
+ * RECOVERED    the log's new ID is durable, and the loss is deleted      VOTING
+ * </pre>
+ *
+ * <p><b>Enough peers</b> are a majority of the voters, including this member. The remaining voters then get 300 ms more, because one of them
+ * may know of a loss. If a voter has named a run that the directory does not remember, this member always waits for its answer.
+ *
+ * <p>Belongs to the node loop; any thread may call the methods that only read.
+ */
+public final class VotingRight {
+    /** How long this member waits for the remaining voters after a majority has answered, in ticks of 100 ms. */
+    public static final int REMAINING_PEERS_WAIT_TICKS = 3;
+    private static final Logger LOGGER = Loggers.named("recovery.VotingRight");
+
+    /** See the table above. */
+    public enum State {
+        ASKING, VOTING, LOST_DATA, RECOVERED
+    }
+
+    /**
+     * The state of a group when it started on this member.
+     *
+     * @param log the term that was durable, and the index of the last entry
+     * @param lastChange the index of the last change of membership that was committed and not applied; 0 if there is none
+     * @param token a random number that identifies a loss in this run. Each start draws a new one, because a stored token could come
+     *     from an older copy of the disk
+     * @param lacksState whether the log is intact, and the state machine lacks the state at its beginning
+     * @param mayHaveLed false if the log's last entries are surely another leader's
+     */
+    public record Start(GroupConfig config, long member, EntryId log, long lastChange, long token,
+            boolean lacksState, boolean mayHaveLed) {}
+
+    private final Start start;
+    private final long group;
+    private final Supplier<AppliedMembership> membership;
+    private final Consumer<GroupEvent> events;
+    private final LogLevels levels;
+    private final Losses losses;
+    private final Bindings bindings;
+    private final Binding storedBinding;
+    private final long startIndex;
+    private final LongPredicate knowsMissingRun;
+    private final LongPredicate isCoveredByLoss;
+    private final Set<Long> answered = ConcurrentHashMap.newKeySet();
+    /** The peers that have confirmed a page in which this start of the group does not vote, and got no other report of it since. */
+    private final Set<Long> warned = new HashSet<>();
+    /** The newest electorate in a peer's answer that includes this member. */
+    private Electorate peersElectorate = new Electorate(0, Set.of());
+    /** Ticks since a majority has answered. */
+    private int majorityTicks;
+    private int lossCount;
+    /** Whether this start is known to lack promises, so that a further one proves nothing new. */
+    private boolean isShortfallKnown;
+    /** Whether this run has recovered. That repairs the losses of all earlier runs, including those that a peer reveals later. */
+    private boolean hasRecovered;
+    /** Whether this start has seen a repair whose end it has not logged yet. */
+    private boolean wasUnderRepair;
+    /** Written by the node loop, read by any thread. */
+    private volatile State state;
+    /** Written by the node loop, read by any thread. */
+    private volatile long token;
+    /** Whether this member has known no other voter since its loss. Written by the node loop, read by any thread. */
+    private volatile boolean wasAlone;
+    /** Whether the log may have had entries when the loss began. Written by the node loop, read by any thread. */
+    private volatile boolean hadEntries;
+    /** See {@link #dispute}. Written by the node loop, read by any thread. */
+    private volatile @Nullable String dispute;
+
+    /**
+     * @param events learns when the state or the voters may have changed
+     * @param knowsMissingRun whether a peer has named a run that the directory does not remember
+     * @param isCoveredByLoss see {@link LossScope#covers}
+     */
+    public VotingRight(Start start, Supplier<AppliedMembership> membership,
+            Consumer<GroupEvent> events, LogLevels levels, Losses losses, Bindings bindings,
+            LongPredicate knowsMissingRun, LongPredicate isCoveredByLoss) {
+        this.start = start;
+        this.group = start.config().group();
+        this.membership = membership;
+        this.events = events;
+        this.levels = levels;
+        this.losses = losses;
+        this.knowsMissingRun = knowsMissingRun;
+        this.isCoveredByLoss = isCoveredByLoss;
+        this.bindings = bindings;
+        token = start.token();
+        state = losses.has(group) || start.lacksState() ? State.LOST_DATA : State.ASKING;
+        wasAlone = start.mayHaveLed();
+        hadEntries = Generations.isPastStart(start.log());
+        storedBinding = bindings.of(start.member());
+        startIndex = membership.get().index();
+        isShortfallKnown = losses.has(group);
+        hasRecovered = losses.hasRecovered(group);
+        if (isShortfallKnown && !isLeftBehind()) {
+            logLoss("this host lost data earlier, and this group may be affected");
+        }
+    }
+
+    /** Whether {@code peer} surely knows that this member does not vote. Node loop. */
+    public boolean isWarned(long peer) {
+        return warned.contains(peer);
+    }
+
+    void warned(long peer, boolean isWarned) {
+        if (isWarned) {
+            warned.add(peer);
+        } else {
+            warned.remove(peer);
+        }
+    }
+
+    Electorate peersElectorate() {
+        return peersElectorate;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    public boolean votes() {
+        return state == State.VOTING;
+    }
+
+    /** Explains why this member still asks, if a peer's claim of a loss has long been undecided. */
+    public Optional<String> dispute() {
+        return state == State.ASKING ? Optional.ofNullable(dispute) : Optional.empty();
+    }
+
+    void disputed(String explanation) {
+        dispute = explanation;
+    }
+
+    /** Whether this member joins without a loss, and knows no other member yet. */
+    public boolean hasNobodyToAsk() {
+        return state == State.ASKING && !membership.get().isKnown()
+                && OnlyVoter.isByConfig(start.config());
+    }
+
+    long token() {
+        return token;
+    }
+
+    /** The ID of this member's log; 0 while it has a loss. */
+    long logId() {
+        return state == State.LOST_DATA ? 0 : bindings.ownLogId();
+    }
+
+    /** Whether this member has only started without its state. It has lost no promise, so the disk records no loss. */
+    boolean onlyLacksState() {
+        return state == State.LOST_DATA && !losses.has(group);
+    }
+
+    /** Whether {@code peer} has answered this run's question about the group. */
+    public boolean hasAnswerOf(long peer) {
+        return answered.contains(peer);
+    }
+
+    /** Whether this member has applied all changes of membership that were committed when it started. */
+    boolean knowsMembers() {
+        return membership.get().index() >= start.lastChange();
+    }
+
+    /** Whether this member is the only voter, as far as it knows. */
+    boolean isAlone() {
+        ConfState conf = membership.get().confState();
+        return OnlyVoter.is(start.member(), conf) && knowsMembers();
+    }
+
+    /** Whether this member votes in a group with other members, or only waits for their answers. Learners rely on its promises too. */
+    boolean mayVoteBesidePeer() {
+        return state != State.LOST_DATA && knowsMembers()
+                && !(isAlone() && membership.get().confState().learners().isEmpty());
+    }
+
+    /** Whether this member ignores other leaders and candidates, because it is the only voter or was left behind. */
+    public boolean isOnItsOwn() {
+        return state == State.LOST_DATA ? isLeftBehind() : isAlone();
+    }
+
+    /**
+     * Whether this member has lost data, and may have written another history since: as the only voter, or as {@link StrayLogs} tells.
+     * No leader can repair it, because its entries may pass for the group's.
+     */
+    public boolean isLeftBehind() {
+        return state == State.LOST_DATA && (bindings.isStray()
+                || (wasAlone && OnlyVoter.is(start.member(), membership.get().confState())));
+    }
+
+    /** Whether this member has lost data, and a repair would continue entries from before it knew that. */
+    public boolean hasUnprovenEntries() {
+        return state == State.LOST_DATA && hadEntries;
+    }
+
+    /** Whether this member has lost data, and does not have its former role back in {@code members}. */
+    public boolean isUnderRepair(AppliedMembership members) {
+        Binding own = bindings.of(start.member());
+        return state == State.LOST_DATA || ((own.owesVote() || own.at().index() > members.index())
+                && members.confState().learners().contains(start.member()));
+    }
+
+    /** Takes the next step, if one is due. Called when the group starts, and after each change of members or bindings. */
+    public void advance() {
+        if (knowsMembers() && !isAlone()) {
+            wasAlone = false;
+        }
+        checkBinding();
+        checkAnswers(0);
+        report();
+    }
+
+    private void checkBinding() {
+        Binding binding = bindings.of(start.member());
+        if (state == State.LOST_DATA) {
+            if (binding.ends(token, membership.get().index()) && !isLeftBehind()) {
+                hasRecovered = true;
+                wasUnderRepair = true;
+                bindings.claim(binding);
+                state = State.RECOVERED;
+                events.accept(new GroupEvent.BindingsDue());
+            }
+        } else if (binding.logId() > bindings.ownLogId()) {
+            if (OlderRepair.hasPassed(binding, storedBinding, startIndex)) {
+                bindings.claim(binding);
+                events.accept(new GroupEvent.BindingsDue());
+            } else {
+                superseded();
+                lost("log entry " + binding.logId()
+                        + " records that this member has rejoined the group with a"
+                        + " different data directory, so this directory is out of date");
+            }
+        }
+    }
+
+    /** Ends the loss {@code savedToken}, now that the log's new ID is durable. */
+    void bindingsSaved(long savedToken) {
+        BooleanSupplier isCurrent = () -> state == State.RECOVERED && token == savedToken;
+        if (isCurrent.getAsBoolean()) {
+            losses.remove(group, () -> {
+                if (isCurrent.getAsBoolean()) {
+                    startVoting();
+                }
+            });
+        }
+    }
+
+    /** Starts to vote if enough peers have answered, after {@code ticks} of 100 ms have passed. */
+    void checkAnswers(int ticks) {
+        if (state != State.ASKING || !knowsMembers()) {
+            return;
+        }
+        if (isCoveredByLoss.test(group) && !isAlone()) {
+            lost("some data is missing from the data directory, and any group on this host may be affected");
+        } else if (hasEnoughAnswers(ticks)) {
+            startVoting();
+        }
+    }
+
+    private boolean hasEnoughAnswers(int ticks) {
+        if (!hasMajority()) {
+            return false;
+        }
+        majorityTicks += ticks;
+        return silent(voters()).isEmpty() || majorityTicks >= REMAINING_PEERS_WAIT_TICKS;
+    }
+
+    /** Whether this member only waits for the voters beyond a majority. No other wait ends with time alone. */
+    boolean needsTicks() {
+        return state == State.ASKING && knowsMembers() && hasMajority();
+    }
+
+    private boolean hasMajority() {
+        List<Long> voters = voters();
+        List<Long> silent = silent(voters);
+        return silent.size() * 2 < voters.size()
+                && silent.stream().noneMatch(knowsMissingRun::test);
+    }
+
+    private List<Long> silent(List<Long> voters) {
+        return voters.stream().filter(id -> id != start.member() && !answered.contains(id))
+                .toList();
+    }
+
+    /*
+     * The voters may have changed while this member was down. It cannot wait for a leader to tell it, because the election may need its
+     * vote. So it uses a peer's newer electorate.
+     */
+    private List<Long> voters() {
+        Electorate newest = peersElectorate.index() > membership.get().index()
+                ? peersElectorate
+                : membership.get().electorate();
+        // A member that joins and names only itself knows no voter yet.
+        return newest.voters().isEmpty() && !OnlyVoter.isByConfig(start.config())
+                ? start.config().members().stream().map(Member::id).distinct().toList()
+                : List.copyOf(newest.voters());
+    }
+
+    private void startVoting() {
+        state = State.VOTING;
+        report();
+    }
+
+    /**
+     * Compares the promise in the answer of {@code peer} with the log that this run started with.
+     *
+     * @return whether that proves for the first time that the disk is an older copy
+     */
+    boolean receiveAnswer(long peer, ReportAnswer answer) {
+        EntryId promise = answer.promises().get(group);
+        if (promise == null || !knowsMembers()) {
+            return false; // This member asks again.
+        }
+        Electorate reported = answer.electorates().getOrDefault(group, peersElectorate);
+        if (reported.index() > peersElectorate.index()
+                && reported.voters().contains(start.member())) {
+            peersElectorate = reported;
+        }
+        // Once this member has reported that it votes, a late answer may name promises of this very start.
+        boolean isLate = votes() && answered.contains(peer);
+        boolean isProven = !isLate && !hasRecovered && !isShortfallKnown
+                && promise.compareTo(start.log()) > 0;
+        if (isProven) {
+            isShortfallKnown = true;
+            lost("peer %x saw this member at term %s and index %s, but the member restarted with only term %s and index %s"
+                    .formatted(peer, promise.term(), promise.index(), start.log().term(),
+                            start.log().index()));
+        }
+        answered.add(peer);
+        advance();
+        return isProven && !mayHaveGivenUp(promise);
+    }
+
+    /* A destroyed group leaves a term without a log, and a destroyed creation may lower the term. Neither says anything about the disk. */
+    private boolean mayHaveGivenUp(EntryId promise) {
+        EntryId log = start.log();
+        return (log.index() == 0 && log.term() > Generations.BOOTSTRAP.term())
+                || (!Generations.isPastStart(promise) && !Generations.isPastStart(log));
+    }
+
+    /** Notes that another process has run as this member after this one. An earlier repair says nothing about its promises. */
+    void superseded() {
+        hasRecovered = false;
+    }
+
+    /** Stops voting, because another run had data that this run lacks. */
+    void lost(String why) {
+        if (hasRecovered) {
+            return;
+        }
+        if (state == State.LOST_DATA) {
+            if (onlyLacksState()) {
+                losses.add(group);
+            }
+            return;
+        }
+        token = start.token() + ++lossCount;
+        wasAlone = isAlone();
+        hadEntries |= state != State.ASKING;
+        losses.add(group);
+        state = State.LOST_DATA;
+        if (wasAlone) {
+            log(Level.ERROR,
+                    "member votes alone in a group that has others, and abstains: its data directory was emptied,"
+                            + " or is an older copy; if it is right, and the others are to be given up, stop them"
+                            + " and recover the group on this member, or force a new cluster",
+                    " reason=\"" + why + "\""
+                            + " hint=\"the data directory lists this member as the only voter, but the group has other members, so this"
+                            + " member stops voting. Abandon the other members only if this directory has the correct data\"");
+        } else {
+            logLoss(why);
+        }
+        report();
+    }
+
+    private void logLoss(String why) {
+        log(Level.WARNING,
+                "member has lost data and does not vote until it has caught up as a learner",
+                " reason=\"" + why + "\"");
+    }
+
+    /**
+     * Ends a loss without a repair, after {@link LossScope#declareNew}. The member asks its peers again, so a promise that one of them
+     * remembers still proves a loss.
+     */
+    public void declaredNew() {
+        if (state == State.LOST_DATA) {
+            state = State.ASKING;
+            isShortfallKnown = false;
+            wasUnderRepair = false;
+            answered.clear();
+            majorityTicks = 0;
+            log(Level.WARNING,
+                    "an operator has declared that the group has never run, so this member no longer waits for a"
+                            + " leader to repair it",
+                    "");
+            advance();
+        }
+    }
+
+    private void report() {
+        if (mayVoteBesidePeer()) {
+            losses.votesBesidePeer(); // Before it asks, because the peers record no provisional run.
+        }
+        events.accept(new GroupEvent.VotingRightChanged(votes()));
+        if (isUnderRepair(membership.get()) && knowsMembers()) {
+            wasUnderRepair = true;
+        } else if (wasUnderRepair && votes()) { // Operators wait for this line before they stop another member.
+            wasUnderRepair = false;
+            log(Level.INFO, "member has caught up and votes again", "");
+        }
+    }
+
+    private void log(Level level, String what, String more) {
+        LOGGER.log(levels.of(level, what, group),
+                "%s group=%s member=%x state=%s%s".formatted(what, group, start.member(),
+                        state, more));
+    }
+}
