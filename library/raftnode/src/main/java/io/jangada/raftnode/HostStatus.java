@@ -38,7 +38,7 @@ public final class HostStatus {
             leaders += leader == node.group().memberId() ? 1 : 0;
             leaderless += leader == 0 ? 1 : 0;
             awake += status.isAsleep() ? 0 : 1;
-            abstaining += status.votes() || node.recovery().votingRight().hasNobodyToAsk() ? 0 : 1;
+            abstaining += status.votes() || node.reported().votingRight().hasNobodyToAsk() ? 0 : 1;
         }
         this.groups = groups;
         this.leaders = leaders;

@@ -10,14 +10,17 @@ import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Stalls;
+import io.jangada.raftnode.repair.Fence;
+import io.jangada.raftnode.repair.FirstEntries;
 import io.jangada.raftnode.repair.LossScope;
-import io.jangada.raftnode.repair.ReportedGroup;
+import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.status.internal.MemberDetails.Problem;
+import io.jangada.raftnode.storage.GroupStorage;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -40,14 +43,21 @@ public final class Diagnosis implements GroupPart {
     private final Group group;
     private final PeerHealth health;
     private final Peers peers;
-    private final ReportedGroup recovery;
+    private final GroupStorage storage;
+    private final Fence fence;
+    private final VotingRight votingRight;
+    private final FirstEntries firstEntries;
     /** Written by the node loop, read by any thread. */
     private volatile Sample last = new Sample(List.of(), List.of());
 
-    public Diagnosis(ReportedGroup recovery, Peers peers) {
-        this.recovery = recovery;
+    public Diagnosis(Group group, GroupStorage storage, Fence fence, VotingRight votingRight,
+            FirstEntries firstEntries, Peers peers) {
+        this.group = group;
+        this.storage = storage;
+        this.fence = fence;
+        this.votingRight = votingRight;
+        this.firstEntries = firstEntries;
         this.peers = peers;
-        group = recovery.group();
         health = group.health();
     }
 
@@ -93,7 +103,7 @@ public final class Diagnosis implements GroupPart {
             if (member != group.memberId()) {
                 boolean isHeard = health.isHeard(member, leader);
                 long lagEntries = leader.basic().last().index() - (progress.match() == 0
-                        ? recovery.storage().firstIndex() - 1
+                        ? storage.firstIndex() - 1
                         : progress.match());
                 now.add(new Seen(member, progress.match(), lagEntries, isHeard,
                         isHeard ? group.nanos() : heardNanos(member)));
@@ -132,10 +142,10 @@ public final class Diagnosis implements GroupPart {
                             "the application stopped the group on this host")));
         }
         List<GroupProblem> problems = new ArrayList<>();
-        recovery.fence().explainWait(raft.last()).ifPresentOrElse(
+        fence.explainWait(raft.last()).ifPresentOrElse(
                 why -> problems.add(new Problem(GroupProblem.NO_STATE, why)),
                 () -> addMembership(status, problems));
-        if (recovery.votingRight().isUnderRepair(status.membership())) {
+        if (votingRight.isUnderRepair(status.membership())) {
             problems.add(new Problem(GroupProblem.LOST_DATA,
                     status.leader() != 0 || Generations.isPastStart(raft.last())
                             ? "the member has lost data, and does not vote until a leader has repaired it"
@@ -143,7 +153,7 @@ public final class Diagnosis implements GroupPart {
                                     + " vote until a leader has repaired it. "
                                     + LossScope.adviceIfNew(group.id())));
         }
-        recovery.votingRight().dispute()
+        votingRight.dispute()
                 .ifPresent(why -> problems.add(new Problem(GroupProblem.LOST_DATA, why)));
         if (status.isOwnDiskFull() || status.refusal().isPresent()) {
             problems.add(new Problem(GroupProblem.DISK_FULL,
@@ -170,14 +180,14 @@ public final class Diagnosis implements GroupPart {
                     "the member is waiting for the leader to add it to the group and send it a snapshot"));
         } else if (status.leader() == 0) {
             problems.add(new Problem(GroupProblem.NO_LEADER,
-                    recovery.firstEntries().explainOtherList().orElse(
+                    firstEntries.explainOtherList().orElse(
                             status.isMajority(voter -> !missing.contains(voter))
                                     ? "the member knows no leader, although it can reach a majority of the voters;"
                                             + " if this persists, check which problems each member reports"
                                     : "no majority: the voters " + Comparisons.hex(missing)
                                             + " are unreachable, stopped, or unable to vote")));
         } else {
-            recovery.firstEntries().explainWait(status.leader())
+            firstEntries.explainWait(status.leader())
                     .ifPresent(why -> problems.add(new Problem(GroupProblem.NO_STATE, why)));
         }
     }

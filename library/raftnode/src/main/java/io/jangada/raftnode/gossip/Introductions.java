@@ -58,7 +58,7 @@ public final class Introductions {
     private final EventLoop nodeLoop;
     private final Consumer<Throwable> failed;
     private final Groups<ReportedGroup> groups;
-    private final LossDetection recovery;
+    private final LossDetection losses;
     private final PeerVersions versions;
     private final PeerClocks clocks;
     private final PeerSkips skips;
@@ -79,12 +79,12 @@ public final class Introductions {
      * @param version the version of this member's program
      * @param failed stops the host; called if another process runs as this member
      */
-    public Introductions(Peers peers, Groups<ReportedGroup> groups, LossDetection recovery,
+    public Introductions(Peers peers, Groups<ReportedGroup> groups, LossDetection losses,
             PeerRemovals removals, EventLoop nodeLoop, Clock clock, int version,
             Consumer<Throwable> failed) {
         this.peers = peers;
         this.groups = groups;
-        this.recovery = recovery;
+        this.losses = losses;
         this.removals = removals;
         this.nodeLoop = nodeLoop;
         this.failed = failed;
@@ -100,11 +100,11 @@ public final class Introductions {
 
     /** Reports a group that is starting to its members, before it can acknowledge anything to them. For the thread that starts it. */
     public void groupStarted(ReportedGroup group) {
-        recovery.groupStarted();
+        losses.groupStarted();
         updateFilters(group.id(), group);
         changed(group.id());
         group.members().stream()
-                .filter(id -> id != peers.memberId() && !recovery.getsPages(id))
+                .filter(id -> id != peers.memberId() && !losses.getsPages(id))
                 .forEach(this::introduce);
     }
 
@@ -129,9 +129,9 @@ public final class Introductions {
         for (Long id = touched.pollFirst(); id != null; id = touched.pollFirst()) {
             ReportedGroup group = groups.get(id);
             updateFilters(id, group);
-            recovery.update(id);
+            losses.update(id);
         }
-        recovery.pages().send(recovery::getsPages);
+        losses.pages().send(losses::getsPages);
     }
 
     private void updateFilters(long id, @Nullable ReportedGroup group) {
@@ -144,24 +144,24 @@ public final class Introductions {
     private void tick() {
         ticks++;
         Set<Long> recipients = peers.all();
-        recovery.tick(recipients);
+        losses.tick(recipients);
         peers.checkAddresses();
         if (ticks % REPEAT_TICKS == 0) {
             peers.tick();
-            recovery.pages().repeat();
+            losses.pages().repeat();
         }
         if (ticks % FORMER_GROUPS_TICKS == 0) {
             removals.checkFormerGroups();
         }
         flush();
         for (long peer : recipients) {
-            Report report = recovery.report(peer);
-            if (recovery.trackChange(peer, report) || !report.asks().named().isEmpty()
+            Report report = losses.report(peer);
+            if (losses.trackChange(peer, report) || !report.asks().named().isEmpty()
                     || ticks % REPEAT_TICKS == 0) {
                 send(peer, report);
             }
         }
-        recovery.maybeSave(ticks);
+        losses.maybeSave(ticks);
         nodeLoop.schedule(this::tick, TICK_NANOS);
     }
 
@@ -188,7 +188,7 @@ public final class Introductions {
 
     /** Sends {@code peer} an introduction now. Any thread. */
     public void introduce(long peer) {
-        send(peer, recovery.report(peer));
+        send(peer, losses.report(peer));
     }
 
     private void send(long peer, Report report) {
@@ -210,33 +210,33 @@ public final class Introductions {
     /** Handles the introduction of {@code peer}. The network's thread calls this before it delivers the connection's next message. */
     public void receive(long peer, Introduction introduction, Consumer<PeerMessage> reply) {
         Report report = introduction.report();
-        Set<Long> changed = recovery.remember(peer, report);
+        Set<Long> changed = losses.remember(peer, report);
         peers.introduced(peer, introduction);
         nodeLoop.execute(() -> {
             reportsChanged(peer, changed);
             if (!peers.isRefused(peer)) {
                 peers.admit(new Member(peer, introduction.addresses()));
                 removals.check(peer,
-                        report.isPaged() ? recovery.pages().logsOutside(peer) : report.durable(),
+                        report.isPaged() ? losses.pages().logsOutside(peer) : report.durable(),
                         reply);
             }
-            recovery.receiveReport(peer, report, reply);
+            losses.receiveReport(peer, report, reply);
             skips.compare(peer, introduction.skips());
         });
     }
 
     /** Handles a page of {@code peer}. The network's thread calls this before it delivers the connection's next message. */
     public void receive(long peer, ReportPage page, Consumer<PeerMessage> reply) {
-        Set<Long> changed = recovery.remember(peer, page);
+        Set<Long> changed = losses.remember(peer, page);
         nodeLoop.execute(() -> {
-            recovery.receivePage(peer, page, reply);
+            losses.receivePage(peer, page, reply);
             reportsChanged(peer, changed);
         });
     }
 
     private void reportsChanged(long peer, Set<Long> changed) {
         if (!changed.isEmpty()) {
-            changed.forEach(group -> recovery.pages().peerChanged(peer, group));
+            changed.forEach(group -> losses.pages().peerChanged(peer, group));
             flush();
         }
     }
@@ -248,10 +248,10 @@ public final class Introductions {
 
     /** Handles the answer of {@code peer} to a page. Any thread. */
     public void receive(long peer, PageAnswer answer) {
-        if (recovery.isOwn(answer)) {
+        if (losses.isOwn(answer)) {
             nodeLoop.execute(() -> {
                 compare(peer, answer.answer());
-                recovery.pages().receive(peer, answer);
+                losses.pages().receive(peer, answer);
                 flush();
             });
         }
@@ -260,15 +260,15 @@ public final class Introductions {
     /** Sends a page to {@code peer}, which lacks some. Any thread. */
     public void pagesWanted(long peer) {
         nodeLoop.execute(() -> {
-            recovery.pages().wanted(peer);
+            losses.pages().wanted(peer);
             flush();
         });
     }
 
     private void compare(long peer, ReportAnswer answer) {
         try {
-            recovery.receiveAnswer(peer, answer);
-            if (!recovery.getsPages(peer)) {
+            losses.receiveAnswer(peer, answer);
+            if (!losses.getsPages(peer)) {
                 sendChangedReports(peer);
             }
         } catch (IOException secondProcess) {
@@ -281,8 +281,8 @@ public final class Introductions {
         Set<Long> recipients = peers.members();
         recipients.add(answerer);
         for (long peer : recipients) {
-            Report report = recovery.report(peer);
-            if (recovery.trackChange(peer, report)) {
+            Report report = losses.report(peer);
+            if (losses.trackChange(peer, report)) {
                 send(peer, report);
             }
         }

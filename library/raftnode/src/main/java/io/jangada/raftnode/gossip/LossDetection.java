@@ -18,6 +18,7 @@ import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.repair.Acknowledgements;
 import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.repair.FirstEntries;
+import io.jangada.raftnode.repair.GroupRepair;
 import io.jangada.raftnode.repair.GroupsWithoutData;
 import io.jangada.raftnode.repair.LossCheck;
 import io.jangada.raftnode.repair.LossScope;
@@ -90,7 +91,7 @@ public final class LossDetection {
         run = file.saved().run();
     }
 
-    /** Makes the recovery of a group that starts. For the thread that starts it. {@code core} must be thread-safe. */
+    /** Creates the parts for a group that starts. For the thread that starts it. {@code core} must be thread-safe. */
     public ReportedGroup newGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnce,
             Consumer<GroupEffect> effects, GroupStorage storage, VotingRight.Start start,
             Bindings bindings, Supplier<BasicStatus> core) {
@@ -105,11 +106,11 @@ public final class LossDetection {
                 .isPastStart(ledger.lastReport(peer, group.id()).durable())
                 || Generations.isPastStart(
                         new EntryId(group.status().term(), core.get().hardState().commit()));
-        return new ReportedGroup(group, inbox, atOnce, fence, storage, right,
-                new Acknowledgements(),
-                new Rejoin(group, effects, bindings,
-                        new OlderRepair(group, effects, bindings, ledger)),
-                bindings, new FirstEntries(group, inbox, right, isCommitKnown), fileWork, effects);
+        var rejoin = new Rejoin(group, effects, bindings,
+                new OlderRepair(group, effects, bindings, ledger));
+        return new ReportedGroup(group, inbox, atOnce, storage, new Acknowledgements(),
+                new FirstEntries(group, inbox, right, isCommitKnown),
+                new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings, fileWork));
     }
 
     /** Counts a start of a group. Any thread. */

@@ -68,7 +68,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         this.parts = parts;
     }
 
-    /** Puts the queues in front of the core, which abstains until recovery lets this member vote. */
+    /** Puts the queues in front of the core, which abstains until this member may vote. */
     Node newNode() {
         parts.core.step(new LocalEvent.Abstain(true));
         return new Node(parts.core, parts.loop::queueCoreRun, NodeLimits.DEFAULT,
@@ -304,13 +304,13 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             }
             case GroupEvent.RemovedBy(long peer) -> parts.group.removedBy(peer);
             case GroupEvent.RivalHeard(Member leader, boolean knewLostRun) ->
-                parts.recovery.rivalHeard(leader, knewLostRun);
+                parts.repair.rivalHeard(leader, knewLostRun);
             case GroupEvent.VotingRightChanged(boolean votes) -> parts.group.votingRightChanged(votes);
             case GroupEvent.StartRefused(long peer, long index) ->
-                parts.recovery.startRefused(peer, index);
+                parts.repair.startRefused(peer, index);
             case GroupEvent.ReportChanged() -> host.introductions.announceChange(parts.group.id());
             case GroupEvent.LossReported(long peer, GroupReport report) ->
-                parts.recovery.maybeRepair(peer, report);
+                parts.repair.maybeRepair(peer, report);
             case GroupEvent.ChecksumsKnown known -> parts.comparisons.answered(known);
         }
     }
@@ -326,8 +326,8 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             }
             case GroupEvent.CompactionDue() ->
                 parts.log.compaction().compact(parts.snapshots.madeIndex());
-            case GroupEvent.BindingsDue() -> parts.recovery.saveBindings();
-            case GroupEvent.BindingsSaved attempt -> parts.recovery.bindingsSaved(attempt);
+            case GroupEvent.BindingsDue() -> parts.repair.saveBindings();
+            case GroupEvent.BindingsSaved attempt -> parts.repair.bindingsSaved(attempt);
             case GroupEvent.StaleReadsDue() -> parts.reads.queued().expire();
             case GroupEvent.TrimDue() -> {
                 if (parts.log.maybeTrim()) {
@@ -342,7 +342,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
 
     private void start() {
         parts.group.observers().add(host.instruments.observer(parts.group.id()));
-        parts.recovery.votingRight().advance();
+        parts.repair.votingRight().advance();
         host.groupBegins();
         parts.loop.start();
         parts.node.start();
@@ -404,7 +404,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         }
         Snapshot snapshot = parts.log.restoring();
         membershipChanged(snapshot.index(), snapshot.confState(), snapshot.data(), false);
-        parts.recovery.votingRight().advance();
+        parts.repair.votingRight().advance();
         parts.snapshots.restored();
         parts.log.restored();
     }
@@ -413,12 +413,12 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
     private void putIntoForce(GroupEvent.ChangeCommitted committed) {
         long index = committed.id().index();
         ConfChange plain = ConfChangeEntries.plain(committed.change());
-        parts.recovery.bindings().apply(committed.id(), plain);
+        parts.repair.bindings().apply(committed.id(), plain);
         var unusedEnd = parts.node.applyConfChange(committed.change())
                 .whenComplete((next, failure) -> {
                     if (failure == null) {
                         membershipChanged(index, next, plain.context(), parts.peers.isNews(index));
-                        parts.recovery.changed(committed.id(), plain);
+                        parts.repair.changed(committed.id(), plain);
                         parts.applier.inForce(committed, next);
                     } else {
                         parts.loop.fail(failure);

@@ -366,7 +366,7 @@ public final class LifeCycle {
         if (stopped != null) {
             awaitRest(group);
             stopped.peers().flush();
-            host.ledger.keepPromises(stopped.recovery());
+            host.ledger.keepPromises(stopped.reported());
             unsettled.add(group);
             groups.remove(group);
             host.introductions.changed(group);

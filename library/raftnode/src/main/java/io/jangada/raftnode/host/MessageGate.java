@@ -37,11 +37,11 @@ public record MessageGate(RunningNode<?> node) {
 
     /** Takes a message from a peer. Returns false if this member refuses it. */
     public boolean receive(Message sent) {
-        node.recovery.fence().hear(sent);
+        node.reported().fence().hear(sent);
         GroupStatus status = node.group.status();
         return switch (MessageFilter.decide(sent, situation(sent.from(), status))) {
             case Verdict.Pass(Message message) -> {
-                node.recovery.acknowledgements().record(message);
+                node.reported().acknowledgements().record(message);
                 yield deliver(message);
             }
             case Verdict.Rewrite(Message message, Reason reason) -> {
@@ -61,7 +61,7 @@ public record MessageGate(RunningNode<?> node) {
     /** Returns where the network writes a snapshot that {@code from} offers; empty to refuse it. May block. */
     Optional<SnapshotSink> openSnapshot(long from, SnapshotOffer offer) throws IOException {
         Message.InstallSnapshot header = offer.header();
-        node.recovery.fence().hear(header);
+        node.reported().fence().hear(header);
         boolean isWellAddressed = header.to() == node.group.memberId()
                 && (header.from() == from || node.group.members().contains(from));
         if (MessageFilter.decideSnapshot(header, isWellAddressed,
@@ -71,7 +71,7 @@ public record MessageGate(RunningNode<?> node) {
         }
         node.timeline.received(header);
         if (!Generations.isPastStart(header.snapshot().id())) {
-            node.recovery.firstEntries().offered(header.snapshot());
+            node.reported().firstEntries().offered(header.snapshot());
         }
         if (header.snapshot().index() <= node.applier.index()) {
             // The core answers with the end of its log. Without that, the leader would send the snapshot again.
@@ -82,19 +82,19 @@ public record MessageGate(RunningNode<?> node) {
     }
 
     private Situation situation(long sender, GroupStatus status) {
-        ReportedGroup recovery = node.recovery;
+        ReportedGroup recovery = node.reported();
         VotingRight right = recovery.votingRight();
         FirstEntries list = recovery.firstEntries();
         Set<Fact> facts = EnumSet.noneOf(Fact.class);
         maybeAdd(facts, Fact.STOPPED, node.group.isStopped());
         maybeAdd(facts, Fact.ON_ITS_OWN, right.isOnItsOwn());
         maybeAdd(facts, Fact.LOST_DATA, right.state() == VotingRight.State.LOST_DATA);
-        maybeAdd(facts, Fact.MAY_BE_DISOWNED, node.host.recovery.mayBeDisowned(recovery));
+        maybeAdd(facts, Fact.MAY_BE_DISOWNED, node.host.lossDetection.mayBeDisowned(recovery));
         maybeAdd(facts, Fact.LIST_CONFIRMED, list.isConfirmed());
         maybeAdd(facts, Fact.BACKLOGGED, node.host.writer.waitingBytes() > WAITING_BYTES_MAX);
         maybeAdd(facts, Fact.REFUSES_COMMANDS, node.group.leads() && status.refusal().isPresent());
         maybeAdd(facts, Fact.SENDER_REFUSED, node.host.ledger.isRefused(sender));
-        maybeAdd(facts, Fact.SENDER_MAY_PROVE_LOSS, node.host.recovery.mayProveLoss(sender));
+        maybeAdd(facts, Fact.SENDER_MAY_PROVE_LOSS, node.host.lossDetection.mayProveLoss(sender));
         maybeAdd(facts, Fact.SENDER_ANSWERED, right.hasAnswerOf(sender));
         maybeAdd(facts, Fact.SENDER_CONFIRMS_LIST, list.isConfirmedBy(sender));
         maybeAdd(facts, Fact.SENDER_DENIES_LIST, list.isDeniedBy(sender));
@@ -138,9 +138,9 @@ public record MessageGate(RunningNode<?> node) {
             node.host.recoveries.tell(Set.of(node.group.id()),
                     notice -> node.host.peers.send(sender, notice));
         } else if (reason == Reason.OTHER_HISTORY && MessageFilter.isFromLeader(sent)) {
-            node.host.recovery.rivalHeard(node.recovery, sender);
+            node.host.lossDetection.rivalHeard(node.reported(), sender);
         } else if (reason == Reason.UNCHECKED_MEMBER_LIST) {
-            node.recovery.firstEntries().maybeAskAgain(sender);
+            node.reported().firstEntries().maybeAskAgain(sender);
         } else if (reason == Reason.DISK_FULL && sent instanceof Message.Propose proposed) {
             node.proposals.forwarded().refuseCommands(proposed, status.refusal().orElseThrow());
         }

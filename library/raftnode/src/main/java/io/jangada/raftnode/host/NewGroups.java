@@ -162,7 +162,7 @@ public record NewGroups(OpenHost host) {
             }
             if (waits(node, first)) {
                 host.lossScope.declareNew(group);
-                node.recovery().votingRight().declaredNew();
+                node.reported().votingRight().declaredNew();
             }
             return ACCEPTED;
         }, host.nodeLoop).thenCompose(this::onceDurable);
@@ -180,7 +180,7 @@ public record NewGroups(OpenHost host) {
         RaftStatus status = node.status();
         return node.isOpen() && !status.stopped() && host.memberFile.has(node.group().id())
                 && status.leader() == 0 && status.last().equals(first) && first.index() > 0
-                && !Generations.isPastStart(first) && node.recovery().fence().isOwn(first.term());
+                && !Generations.isPastStart(first) && node.reported().fence().isOwn(first.term());
     }
 
     private CompletableFuture<Bytes> ask(long peer, LongFunction<PeerMessage> question) {

@@ -123,7 +123,7 @@ public final class OpenHost {
     final StrayLogs strays;
     final PromiseLedger ledger;
     final LossScope lossScope;
-    final LossDetection recovery;
+    final LossDetection lossDetection;
     final Introductions introductions;
     final LeaderBalancer balancer;
     final Questions questions;
@@ -183,13 +183,13 @@ public final class OpenHost {
         unknownGroups = new UnknownGroups(memberId, clock, bursts, nodeLoop, heartbeats,
                 groups::runs);
 
-        Groups<ReportedGroup> voting = groups.view(RunningNode::recovery);
+        Groups<ReportedGroup> voting = groups.view(RunningNode::reported);
         lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
                 walLoop, writer::stored, storedMembers::votesAlone);
         strays = new StrayLogs(memberFile, lossScope, bindings, voting, writer::stored, fileWork);
         ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
-        recovery = new LossDetection(peers, voting, memberFile, ledger, lossScope, clock, fileWork);
-        introductions = new Introductions(peers, voting, recovery,
+        lossDetection = new LossDetection(peers, voting, memberFile, ledger, lossScope, clock, fileWork);
+        introductions = new Introductions(peers, voting, lossDetection,
                 new PeerRemovals(peers, voting, formerGroups, ledger, heartbeats,
                         groups.view(RunningNode::reads), nodeLoop),
                 nodeLoop, clock,

@@ -29,7 +29,7 @@ final class PeerMessageHandler implements NetworkListener {
     PeerMessageHandler(OpenHost host) {
         this.host = host;
         removals = new RemovalNotices(host.peers, host.nodeLoop,
-                host.groups.view(RunningNode::recovery));
+                host.groups.view(RunningNode::reported));
         recoveries = host.recoveries;
     }
 

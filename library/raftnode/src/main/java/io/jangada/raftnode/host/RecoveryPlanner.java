@@ -114,7 +114,7 @@ public final class RecoveryPlanner {
     }
 
     private static boolean hasLoss(RunningNode<?> node) {
-        return node.recovery.votingRight().state() == VotingRight.State.LOST_DATA;
+        return node.repair.votingRight().state() == VotingRight.State.LOST_DATA;
     }
 
     /** @param ended completes when the group has stopped, and its loops drop all tasks */

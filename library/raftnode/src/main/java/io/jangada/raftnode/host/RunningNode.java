@@ -43,6 +43,7 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.Reads;
 import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.repair.FounderCheck;
+import io.jangada.raftnode.repair.GroupRepair;
 import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.sessions.GuardedMachine;
@@ -106,7 +107,8 @@ public final class RunningNode<R> {
     final Snapshots snapshots;
     final MembershipCalls membership;
     final Leadership leadership;
-    final ReportedGroup recovery;
+    final GroupRepair repair;
+    private final ReportedGroup reported;
 
     final SessionProposals<R> sessions;
     final OwnSession ownSession;
@@ -176,7 +178,7 @@ public final class RunningNode<R> {
         core = new RawNode(CoreConfig.of(config, memberId, loaded, random.nextLong(),
                 timeline.tracer(engine)));
         var health = new PeerHealth(id, host.peers, host.heartbeats,
-                peer -> host.ledger.log(peer, recovery()).isIntact(group().status().membership()));
+                peer -> host.ledger.log(peer, reported()).isIntact(group().status().membership()));
         group = new Group(config, memberId, engine, applied, health, host.settings.standIn(machine),
                 host.clock, host.bursts, effects);
         loop = new GroupLoop(group, host.nodeLoop, host.ticks, engine);
@@ -191,8 +193,9 @@ public final class RunningNode<R> {
                 host.writer, proposals, timeline);
         var start = new VotingRight.Start(config, memberId, end, loaded.lastChange(),
                 random.nextLong(), loaded.lacksState(), loaded.mayHaveLed(memberId));
-        recovery = host.recovery.newGroup(group, loop, loop::handle, effects, storage, start,
+        reported = host.lossDetection.newGroup(group, loop, loop::handle, effects, storage, start,
                 bindings, node::status);
+        repair = reported.repair();
         reads = new Reads(group, loop, effects, applyLoop, storage, applier, host.suspendableClock,
                 random.nextLong());
         log = new GroupLog(group, loop, effects, storage, host.writer, applier, timeline,
@@ -207,19 +210,21 @@ public final class RunningNode<R> {
         ownSession = new OwnSession(group, loop, sessions, host.clock);
 
         // Work that may wait, and checks of the program.
-        outbox = new Outbox(group, effects, host.network(), recovery.fence(), timeline,
-                message -> host.recovery.withholds(recovery, message));
+        outbox = new Outbox(group, effects, host.network(), repair.fence(), timeline,
+                message -> host.lossDetection.withholds(reported, message));
         applies = new LazyApplies(group.laziness(), memberId, applier);
         comparisons = new Comparisons(group, loop, effects, host.questions,
                 new OwnChecksum(saves == null || guarded.isComparable(), setup, applier),
                 host.settings.version(), guarded.isComparable());
         firstStates = firstChecksum.stream()
                 .mapToObj(checksum -> new FirstStates(group, host.questions, checksum)).findAny();
-        diagnosis = new Diagnosis(recovery, host.peers);
+        diagnosis = new Diagnosis(group, storage, repair.fence(), repair.votingRight(),
+                reported.firstEntries(), host.peers);
         commitWatch = new CommitWatch(group, host.ledger, this::mayStayBehind);
-        founderCheck = new FounderCheck(recovery, host.ledger, choice);
+        founderCheck = new FounderCheck(group, loop, repair.fence(), repair.votingRight(),
+                host.ledger, choice);
         all = Stream.concat(
-                Stream.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, recovery,
+                Stream.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, repair,
                         membership, log, snapshots, comparisons, diagnosis, commitWatch,
                         leadership, founderCheck),
                 firstStates.stream()).toList();
@@ -236,19 +241,19 @@ public final class RunningNode<R> {
     void start() {
         lineageChanged();
         host.writer.serve(log);
-        host.introductions.groupStarted(recovery);
+        host.introductions.groupStarted(reported);
         loop.post(new GroupEvent.Start());
         isOpen = true;
     }
 
     /** Gives the {@link Fence} the host's record of this group. */
     void lineageChanged() {
-        recovery.fence().follow(host.generations.of(group.id()));
+        repair.fence().follow(host.generations.of(group.id()));
         maybeFence();
     }
 
     void maybeFence() {
-        recovery.fence().verdict(node.status().last()).ifPresent(loop::fail);
+        repair.fence().verdict(node.status().last()).ifPresent(loop::fail);
     }
 
     /** Whether the {@link Fence} has stopped the group. */
@@ -321,7 +326,7 @@ public final class RunningNode<R> {
                 basic.hardState().term(), own.isStopped() ? own.role() : soft.role(),
                 basic.hardState().commit(), applier.index(), basic.last(), own.firstIndex(),
                 own.confState(), proposals.count(), reads.count(),
-                own.votes() && !recovery.votingRight().isUnderRepair(own.membership()),
+                own.votes() && !repair.votingRight().isUnderRepair(own.membership()),
                 group.isStopped());
     }
 
@@ -392,8 +397,8 @@ public final class RunningNode<R> {
         return membership;
     }
 
-    public ReportedGroup recovery() {
-        return recovery;
+    public ReportedGroup reported() {
+        return reported;
     }
 
     boolean isOpen() {

@@ -153,7 +153,7 @@ public final class GroupInternals {
 
     /** The stable log. It belongs to the node loop. */
     public Storage storage() {
-        return node.recovery().storage();
+        return node.reported().storage();
     }
 
     /**
@@ -199,18 +199,18 @@ public final class GroupInternals {
 
     /** Whether this member has lost data, and waits for its repair. */
     public boolean hasLostData() {
-        return node.recovery().votingRight().isUnderRepair(node.group().status().membership())
+        return node.reported().votingRight().isUnderRepair(node.group().status().membership())
                 && !isLeftBehind();
     }
 
     /** Whether {@code peer} has told this run what it knows of this member's promises. */
     public boolean hasAnswerOf(long peer) {
-        return node.recovery().votingRight().hasAnswerOf(peer);
+        return node.reported().votingRight().hasAnswerOf(peer);
     }
 
     /** Whether this member may have written another history than the group, alone or with other members. */
     public boolean isLeftBehind() {
-        return node.recovery().votingRight().isLeftBehind();
+        return node.reported().votingRight().isLeftBehind();
     }
 
     /** Whether too many voters have lost data for an election. */

@@ -126,6 +126,11 @@ public final class Fence {
                 : new SupersededException(group.id(), known.newest()));
     }
 
+    /** Whether {@code log} is empty, or of this generation of the group. */
+    boolean isOwn(EntryId log) {
+        return log.term() == 0 || isOwn(log.term());
+    }
+
     /** Whether a recovery has begun this member's generation or a later one. The configured members then need not have the group. */
     public boolean followsRecovery() {
         return state.lineage().reaches(group.status().term());

@@ -6,6 +6,7 @@ import io.jangada.raftnode.AlreadyBegunException;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
+import io.jangada.raftnode.state.Inbox;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,16 +26,21 @@ public final class FounderCheck implements GroupPart {
         SAME_GENERATION
     }
 
-    private final ReportedGroup recovery;
+    private final Inbox inbox;
+    private final Fence fence;
+    private final VotingRight right;
     private final Group group;
     private final PromiseLedger ledger;
     private final Choice choice;
 
-    public FounderCheck(ReportedGroup recovery, PromiseLedger ledger, Choice choice) {
-        this.recovery = recovery;
+    public FounderCheck(Group group, Inbox inbox, Fence fence, VotingRight right,
+            PromiseLedger ledger, Choice choice) {
+        this.group = group;
+        this.inbox = inbox;
+        this.fence = fence;
+        this.right = right;
         this.ledger = ledger;
         this.choice = choice;
-        group = recovery.group();
     }
 
     @Override
@@ -52,11 +58,11 @@ public final class FounderCheck implements GroupPart {
     private void giveUp(long peer) {
         if (choice == Choice.SAME_GENERATION) {
             // All hosts have destroyed the group, and only this one had missed its election. With a loss, the Fence lets it follow.
-            recovery.votingRight().lost(
+            right.lost(
                     "the other initial members have destroyed and re-created the group, so the log of this member"
                             + " is out of date");
         } else {
-            recovery.inbox().fail(new AlreadyBegunException(explain(peer)));
+            inbox.fail(new AlreadyBegunException(explain(peer)));
         }
     }
 
@@ -75,7 +81,7 @@ public final class FounderCheck implements GroupPart {
     }
 
     private boolean hasNotBegun(EntryId last) {
-        return !Generations.isPastStart(last) && !recovery.fence().followsRecovery();
+        return !Generations.isPastStart(last) && !fence.followsRecovery();
     }
 
     private boolean outnumber(List<Long> others) {
@@ -88,12 +94,11 @@ public final class FounderCheck implements GroupPart {
 
     /* A peer without a log moves on by itself. */
     private boolean runsAnotherGeneration(long peer) {
-        return log(peer).index() > 0 && !recovery.isOwn(log(peer));
+        return log(peer).index() > 0 && !fence.isOwn(log(peer));
     }
 
     /* This member moves on by itself too, if the peer's answer reveals a loss. */
     private boolean isAhead(long peer) {
-        VotingRight right = recovery.votingRight();
         return runsAnotherGeneration(peer) && log(peer).term() > group.status().term()
                 && group.health().counts(peer) && right.votes() && right.hasAnswerOf(peer);
     }

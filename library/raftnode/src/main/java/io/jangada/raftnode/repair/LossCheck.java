@@ -177,7 +177,7 @@ public final class LossCheck {
                 }
             });
         }
-        forEach(answer.bindings(), (group, binding) -> group.peerBinds(binding,
+        forEach(answer.bindings(), (group, binding) -> group.repair().peerBinds(binding,
                 ledger.lastReport(peer, group.id()).durable()));
         answer.voterIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
                 .filter(group -> group.votingRight().state() == State.LOST_DATA && !file.isFull())

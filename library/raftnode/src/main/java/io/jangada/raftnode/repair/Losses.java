@@ -6,7 +6,7 @@ public interface Losses {
     /** Whether this member has lost data of the group. */
     boolean has(long group);
 
-    /** Whether the group has lost data, and its recovery must wait until other groups have recovered. */
+    /** Whether the group has lost data, and its repair must wait until other groups are repaired. */
     boolean isQueued(long group);
 
     /** Whether the group has recovered in this run, and lost nothing since. */

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The facts that recovery stores beside the log: this member's runs and losses, and the peers' runs and logs. {@link MemberFile} changes
+ * The facts that the repair stores beside the log: this member's runs and losses, and the peers' runs and logs. {@link MemberFile} changes
  * one copy on the WAL loop, and publishes read-only copies.
  */
 public final class MemberRecord {

@@ -152,7 +152,7 @@ public final class PagedReports {
             share(known.group(), known.urgent());
         } else if (asking.contains(id) && known.peers().contains(peer)) {
             sender(peer).report(known.group());
-        } else if (known.group().ownBinding().isCleared()) {
+        } else if (known.group().repair().ownBinding().isCleared()) {
             moved.add(id); // At once, two such members would echo each other's reports under load.
         }
     }

@@ -92,7 +92,7 @@ public final class PromiseLedger {
 
     /** The log of {@code peer} in {@code group}. Any thread. */
     public PeerLog log(long peer, ReportedGroup group) {
-        return new PeerLog(peer, lastReport(peer, group.id()), group.bindings().of(peer),
+        return new PeerLog(peer, lastReport(peer, group.id()), group.repair().bindings().of(peer),
                 lacksBindings(peer));
     }
 
@@ -279,7 +279,7 @@ public final class PromiseLedger {
             return List.of();
         }
         return report.losses().keySet().stream().sorted().map(groups::get).filter(Objects::nonNull)
-                .filter(group -> group.isOwn(report.about(group.id()).durable()))
+                .filter(group -> group.fence().isOwn(report.about(group.id()).durable()))
                 .toList();
     }
 
@@ -338,7 +338,7 @@ public final class PromiseLedger {
             if (group == null || lacksBindings(peer)) {
                 continue;
             }
-            Binding binding = group.bindings().of(peer);
+            Binding binding = group.repair().bindings().of(peer);
             Report.Loss loss = report.losses().get(id);
             if (loss == null
                     ? new PeerLog(peer, report.about(id), binding, false).isReplaced()
@@ -353,7 +353,7 @@ public final class PromiseLedger {
         Set<Long> voterIn = new HashSet<>();
         for (ReportedGroup group : withLoss(report)) {
             Report.Loss loss = report.losses().get(group.id());
-            if (loss != null && group.rejoin().older().mustTellRole(peer, loss)) {
+            if (loss != null && group.repair().rejoin().older().mustTellRole(peer, loss)) {
                 voterIn.add(group.id());
             }
         }

@@ -1,0 +1,169 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.repair;
+
+import io.jangada.raft.LocalEvent;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.tracker.Progress;
+import io.jangada.raftnode.LeftBehindException;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.Binding;
+import io.jangada.raftnode.protocol.internal.GroupReport;
+import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.state.Bindings;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.GroupPart;
+import io.jangada.raftnode.state.Inbox;
+import io.jangada.wal.disk.DiskFullException;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * The part of a group that repairs its members: this member after a loss, and the peers while it leads. Belongs to the node loop.
+ *
+ * @param rejoin repairs the peers
+ * @param fileWork runs the tasks that write files
+ */
+public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effects, Fence fence,
+        VotingRight votingRight, Rejoin rejoin, Bindings bindings,
+        Executor fileWork) implements GroupPart {
+
+    private static final Logger RIVALS_LOGGER = Loggers.named("gossip.Rivals");
+    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** Takes the next step of the repair if {@code report} names a loss. */
+    public void maybeRepair(long peer, GroupReport report) {
+        Report.Loss loss = report.loss();
+        if (loss != null) {
+            rejoin.receiveLoss(peer, loss, votingRight.state() != VotingRight.State.LOST_DATA);
+        }
+    }
+
+    /** Called once {@code change}, of the entry {@code id}, is in force. The bindings already have it. */
+    public void changed(EntryId id, ConfChange change) {
+        if (movesGroupHere(change)) {
+            bindings.movedHere(id);
+        }
+        rejoin.changed(id, change);
+        votingRight.advance();
+        if (!bindings.isSaved()) { // Now, since a snapshot cannot wait for free space.
+            saveBindings();
+        }
+    }
+
+    /* Only this member takes the vote of another. A program may make any other joint change at each start, to grow a new group. */
+    private boolean movesGroupHere(ConfChange change) {
+        var conf = group.status().confState();
+        return change.changes()
+                .contains(new ConfChangeSingle(ConfChangeType.ADD_NODE, group.memberId()))
+                && conf.voters().size() == conf.votersOutgoing().size()
+                && conf.voters().stream().filter(id -> !conf.votersOutgoing().contains(id))
+                        .toList().equals(List.of(group.memberId()));
+    }
+
+    /** Lets this leader hear a refusal by {@link FirstEntries}. The core ignores one for an index that the peer has acknowledged before. */
+    public void startRefused(long peer, long index) {
+        Progress progress = group.core().status().progress().get(peer);
+        if (progress != null && index > 0 && progress.match() == index) {
+            effects.accept(new GroupEffect.StepCore(new LocalEvent.PeerForgot(peer)));
+        }
+    }
+
+    /** Takes this member's binding from the answer of a peer, whose log is durable up to {@code peerLog}. */
+    void peerBinds(Binding binding, EntryId peerLog) {
+        if (fence.isOwn(binding.at().term()) && !group.isStopped()) {
+            bindings.learn(group.memberId(), binding);
+            if (votingRight.state() != VotingRight.State.LOST_DATA
+                    && binding.logId() > bindings.ownLogId()
+                    && OlderRepair.hasMissedClearing(binding, peerLog, ownBinding())) {
+                bindings.claim(binding);
+                saveBindings();
+            }
+            votingRight.advance();
+        }
+    }
+
+    Binding ownBinding() {
+        return bindings.of(group.memberId());
+    }
+
+    /** Makes the bindings durable in the background. */
+    public void saveBindings() {
+        long token = votingRight.state() == VotingRight.State.RECOVERED ? votingRight.token() : 0;
+        fileWork.execute(() -> {
+            try {
+                bindings.save();
+                inbox.post(new GroupEvent.BindingsSaved(token, true));
+            } catch (IOException failed) {
+                Level level = failed instanceof DiskFullException ? Level.DEBUG : Level.WARNING; // The log reports a full disk.
+                LOGGER.log(group.level(level, "cannot record the repair of a member on disk"),
+                        "cannot record the repair of a member on disk; retrying every second group="
+                                + group.id() + " error=" + failed);
+                inbox.post(new GroupEvent.BindingsSaved(token, false));
+            }
+        });
+    }
+
+    public void bindingsSaved(GroupEvent.BindingsSaved attempt) {
+        if (attempt.isDurable()) {
+            votingRight.bindingsSaved(attempt.token());
+        } else {
+            effects.accept(new GroupEffect.Schedule(new GroupEvent.BindingsDue(), RETRY_NANOS));
+        }
+    }
+
+    @Override
+    public void tick(long nowTick) {
+        rejoin.tick(nowTick);
+    }
+
+    @Override
+    public boolean isIdle() {
+        return rejoin.isIdle();
+    }
+
+    @Override
+    public void leaderChanged(long leader) {
+        rejoin.leaderChanged();
+    }
+
+    /**
+     * Handles the leader of a rival: a group with the same number that other members have begun separately. Both groups would acknowledge
+     * writes, so this member stops its group or logs an error.
+     *
+     * @param knewLostRun whether that leader has named a run that this member has lost
+     */
+    public void rivalHeard(Member leader, boolean knewLostRun) {
+        if (knewLostRun && ownBinding().equals(Binding.NONE)) {
+            votingRight.lost(
+                    "this member used to run on a different data directory, according to the group's leader %x"
+                            .formatted(leader.id()));
+        }
+        if (votingRight.isLeftBehind()) {
+            inbox.fail(new LeftBehindException(group.memberId(), group.id(), leader));
+        } else if (group.leads() && votingRight.hasAnswerOf(leader.id())
+                && !group.status().hasHeardRival()) {
+            group.rivalHeard();
+            RIVALS_LOGGER.log(group.level(Level.ERROR, "there are two groups of one number"),
+                    "there are two groups of this number, and each acknowledges writes: member {1} leads one"
+                            + " alone, and member {2} leads other members. Choose one side, and export the group"
+                            + " on the other: it has the only copy of its writes. Then destroy this group there,"
+                            + " start it with GroupStart.JOIN and an empty state, and let the leader add those"
+                            + " members group={0,number,#}"
+                            + " hint=\"this is a split brain: two leaders accept writes independently. Decide"
+                            + " which side to keep. Export, destroy and rejoin only on the side that you give up\"",
+                    group.id(), Long.toHexString(group.memberId()), Long.toHexString(leader.id()));
+        }
+    }
+}
