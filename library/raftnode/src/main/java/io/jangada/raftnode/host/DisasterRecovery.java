@@ -9,6 +9,8 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.creation.GroupData;
+import io.jangada.raftnode.creation.Remains;
 import io.jangada.raftnode.log.GroupLoader;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.log.TailEnd;
@@ -16,6 +18,7 @@ import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.sessions.GuardedMachine;
+import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
@@ -99,7 +102,7 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
 
     private void writeState(GroupConfig config, StateMachine<?> machine, SnapshotMark first)
             throws IOException {
-        UnaryOperator<Entry> standIn = host.settings.standIn(machine);
+        UnaryOperator<Entry> standIn = SessionSearch.standIn(machine);
         StateMachine<?> guarded = new GuardedMachine<>(machine);
         // This calls isPersistent, which a state machine may expect first.
         host.snapshots.maybeAttach(stored, guarded, host.settings.random());
@@ -125,8 +128,8 @@ record DisasterRecovery(OpenHost host, GroupData data, StoredGroup stored) {
      * @return the position of the first snapshot
      */
     EntryId beginFrom(Path export, GroupConfig config, StateMachine<?> machine) throws IOException {
-        StateMachine<?> guarded = GuardedMachine.of(machine, host.settings.sessions(machine));
-        UnaryOperator<Entry> standIn = host.settings.standIn(machine);
+        StateMachine<?> guarded = GuardedMachine.of(machine, SessionSearch.in(machine).orElse(null));
+        UnaryOperator<Entry> standIn = SessionSearch.standIn(machine);
         if (config.members().size() > 1) {
             throw new IllegalArgumentException(
                     "a group that is restored from an export must start with one"

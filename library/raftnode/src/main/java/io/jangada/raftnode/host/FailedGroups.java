@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import io.jangada.raftnode.creation.GroupData;
 import io.jangada.raftnode.loops.GuardedFuture;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ record FailedGroups(OpenHost host, GroupData data, LifeCycle lifeCycle) {
         };
         CompletableFuture<?> unusedEnd = node.released().thenRun(() -> {
             if (!host.fileTasks.maybeExecute(host.settings.loops().background(), work)) {
-                result.completeExceptionally(OpenHost.closed(host.settings.memberId()));
+                result.completeExceptionally(GroupData.hostClosed(data.memberId()));
             }
         });
         return result;

@@ -3,6 +3,7 @@ package io.jangada.raftnode.host;
 
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.creation.GroupData;
 import io.jangada.raftnode.loops.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,7 +80,7 @@ public final class HostOpening {
 
     private synchronized void openOnce(Runnable beforeOpening) throws IOException {
         if (stage == Stage.CLOSED) {
-            throw OpenHost.closed(memberId());
+            throw GroupData.hostClosed(memberId());
         }
         if (stage == Stage.OPEN) {
             return;

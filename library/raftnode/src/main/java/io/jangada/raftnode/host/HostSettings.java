@@ -6,14 +6,10 @@ import io.jangada.network.Network;
 import io.jangada.network.tcp.Compression;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tls.TlsContexts;
-import io.jangada.raft.model.Entry;
 import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.RaftMetrics;
-import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.peers.AddressFile;
-import io.jangada.raftnode.sessions.SessionSearch;
-import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -22,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -51,17 +46,6 @@ public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
 
     Path peersDirectory() {
         return AddressFile.directoryBeside(snapshotDirectory);
-    }
-
-    @Nullable
-    SessionSetup sessions(StateMachine<?> machine) {
-        return SessionSearch.in(machine).orElse(null);
-    }
-
-    /** See {@link SessionSetup#standIn}. */
-    UnaryOperator<Entry> standIn(StateMachine<?> machine) {
-        SessionSetup sessions = sessions(machine);
-        return skipped -> SessionSetup.standIn(sessions, skipped);
     }
 
     SessionUse sessionUse(long group) {

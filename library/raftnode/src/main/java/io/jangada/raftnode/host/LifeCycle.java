@@ -9,6 +9,11 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateWriter;
+import io.jangada.raftnode.creation.ConfigChecks;
+import io.jangada.raftnode.creation.GroupCreation;
+import io.jangada.raftnode.creation.GroupData;
+import io.jangada.raftnode.creation.LogStart;
+import io.jangada.raftnode.creation.Tombstone;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -47,8 +52,9 @@ public final class LifeCycle {
 
     private final OpenHost host;
     private final GroupRegistry groups;
-    private final boolean logIsLost;
     private final GroupData data;
+    private final GroupCreation creation;
+    private final LogStart logStart;
     private final GroupLocks locks = new GroupLocks();
     /** The groups for which the log may still buffer records: they have run, or a call has failed. */
     private final Set<Long> unsettled = ConcurrentHashMap.newKeySet();
@@ -60,17 +66,17 @@ public final class LifeCycle {
         T make() throws IOException;
     }
 
-    /** @param logIsLost whether the member has run before, and its log is new */
-    LifeCycle(OpenHost host, GroupData data, boolean logIsLost) {
+    LifeCycle(OpenHost host, GroupData data, GroupCreation creation, LogStart logStart) {
         this.host = host;
         this.data = data;
-        this.logIsLost = logIsLost;
+        this.creation = creation;
+        this.logStart = logStart;
         groups = host.groups;
     }
 
     /** Finds the stored groups. Called once, before the network starts. */
     void open(Wal wal) throws IOException {
-        host.lossScope.open(logIsLost);
+        host.lossScope.open(logStart.logIsLost());
         for (StoredGroup group : wal.groups()) {
             // Earlier releases kept a recovery only in the term.
             host.generations.learn(group.group(), Lineage.ofTerm(group.hardState().term()));
@@ -144,39 +150,14 @@ public final class LifeCycle {
         OptionalLong parent = state == null ? OptionalLong.empty() : applyingGroup();
         boolean isCreated = locked(group, () -> {
             StoredGroup stored = data.stored(group);
-            if (hasReached(stored, generation) || (groups.runs(group) && stored.lastIndex() == 0)) {
+            if (GroupCreation.hasReached(stored, generation) || (groups.runs(group) && stored.lastIndex() == 0)) {
                 return false;
             }
-            settle(group);
-            if (hasReached(stored, generation)) { // By the records that the log still buffered.
-                return false;
-            }
-            if (stored.lastIndex() == 0 && data.remains().showRunOf(stored, generation)) {
-                return false;
-            }
-            // A member that joins does not know its generation, so this may be the one. After a recovery, only this call begins another.
-            if (config.start() == GroupStart.NEW && GroupData.isJoining(stored)
-                    && !host.generations.of(group).reaches(stored.hardState().term())) {
-                return false;
-            }
-            makeRoom(stored);
-            Runnable checkForLoss = () -> parent.ifPresentOrElse(
-                    id -> host.lossScope.split(id, group), () -> host.lossScope.begin(group));
-            checkForLoss.run();
-            saveAddresses(config);
-            // The members of a split derive their states from one log, perhaps as different bytes.
-            data.begin(config, first,
-                    state != null && parent.isEmpty() && config.members().size() > 1
-                            ? host.snapshots.firstState(group).recording(state, first.term())
-                            : state);
-            checkForLoss.run(); // A large state takes long, and the host may have found a loss meanwhile.
-            if (config.start() == GroupStart.NEW) {
-                host.peers.expect(group);
-            }
-            return true;
+            settle(group); // The log may still buffer records that reach the generation.
+            return creation.create(config, first, state, parent);
         });
         if (!isCreated && state != null && parent.isEmpty()) {
-            maybeWarnOfUnusedState(data.stored(group), first);
+            creation.maybeWarnOfUnusedState(data.stored(group), first);
         }
         return isCreated;
     }
@@ -187,48 +168,11 @@ public final class LifeCycle {
                 .mapToLong(node -> node.group().id()).findFirst();
     }
 
-    private void maybeWarnOfUnusedState(StoredGroup stored, EntryId first) {
-        if (Generations.range(stored.hardState().term()) < Generations.range(first.term())) {
-            LOGGER.log(
-                    host.bursts.of(Level.WARNING, "the initial state is ignored", stored.group()),
-                    "the initial state passed to RaftHost.create is ignored, because the group has already started"
-                            + " on this host without an initial state: use a different group number, or a different directory"
-                            + " for the host group=" + stored.group());
-        }
-    }
-
     public boolean declareNew(long group) throws IOException {
         return locked(group, () -> {
             settle(group);
-            StoredGroup stored = data.stored(group);
-            if (Tombstone.of(stored) != Tombstone.DESTROYED
-                    && (host.lossScope.hasRun(stored) || data.remains().showRunOf(stored, 0))) {
-                return false;
-            }
-            host.lossScope.declareNew(group);
-            return true;
+            return creation.declareNew(group);
         });
-    }
-
-    private static boolean hasReached(StoredGroup stored, int generation) {
-        return !GroupData.isBlank(stored)
-                && Generations.of(stored.hardState().term()) >= generation;
-    }
-
-    /** Removes the remains of an earlier generation that has no log here. */
-    private void makeRoom(StoredGroup stored) throws IOException {
-        if (stored.lastIndex() > 0) {
-            throw new IllegalArgumentException(
-                    "cannot reuse the group number, because this host still has the data of an old group with that"
-                            + " number (generation "
-                            + Generations.of(stored.hardState().term())
-                            + " of group " + stored.group()
-                            + "; the generation increases when a group is re-created or recovered): use a"
-                            + " different group number, or export the old group and destroy it first");
-        }
-        if (!stored.hardState().isEmpty()) {
-            data.destroy(stored.group());
-        }
     }
 
     <R> RunningNode<R> start(GroupConfig config, StateMachine<R> machine) throws IOException {
@@ -257,7 +201,7 @@ public final class LifeCycle {
                         "cannot restore the export, because this host is joining group " + group
                                 + ": stop and destroy that group first, or restore the export under a different group number");
             }
-            if (groups.runs(group) || hasReached(data.stored(group), 0)) {
+            if (groups.runs(group) || GroupCreation.hasReached(data.stored(group), 0)) {
                 throw new IllegalArgumentException(
                         "group " + group
                                 + " already exists on this host: call RaftHost.start to run the existing group, or"
@@ -276,8 +220,8 @@ public final class LifeCycle {
         Agreement agreement = host.settings.sessionUse(group).check(machine,
                 host.settings.version(), data.stored(group), config.skippedEntries());
         recovery(group).maybeFinish(config, machine);
-        saveAddresses(config);
-        FounderCheck.Choice choice = new LogStart(host, data, logIsLost).prepare(config);
+        creation.saveAddresses(config);
+        FounderCheck.Choice choice = logStart.prepare(config);
         if (host.settings.transport().plugged() == null) {
             ConfigChecks.compareAddresses(config, host.settings.memberId(), host.boundAddresses(),
                     host.bursts);
@@ -292,13 +236,6 @@ public final class LifeCycle {
         }
         data.checkOpen();
         return node;
-    }
-
-    /* The addresses come before the log, so that every listed group has them. */
-    private void saveAddresses(GroupConfig config) {
-        if (host.peers.configure(config.group(), config.members())) {
-            host.peers.book().save();
-        }
     }
 
     public CompletableFuture<Void> stop(long group) {

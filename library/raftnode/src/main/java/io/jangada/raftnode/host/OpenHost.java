@@ -11,6 +11,10 @@ import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.creation.GroupCreation;
+import io.jangada.raftnode.creation.GroupData;
+import io.jangada.raftnode.creation.LogStart;
+import io.jangada.raftnode.creation.NewGroups;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.LossDetection;
 import io.jangada.raftnode.gossip.PeerRemovals;
@@ -133,6 +137,7 @@ public final class OpenHost {
     private final HostNetwork transport;
     private final SlotFile record;
     private final LifeCycle lifeCycle;
+    private final NewGroups newGroups;
     private final AtomicBoolean closing = new AtomicBoolean();
     final CompletableFuture<Void> closed = new GuardedFuture<>();
     /** Whether all groups have stopped and the host closes its files. Written by the WAL loop, read by any loop. */
@@ -199,7 +204,10 @@ public final class OpenHost {
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         var data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
                 from::sessionUse, ledger, lossScope, bindings, generations, closing::get);
-        lifeCycle = new LifeCycle(this, data, wal.isNew() && run.number() > 1);
+        lifeCycle = new LifeCycle(this, data, new GroupCreation(data, peers, bursts),
+                new LogStart(data, memberFile, bursts, wal.isNew() && run.number() > 1));
+        newGroups = new NewGroups(data, memberFile, formerGroups, peers, questions,
+                groups.view(RunningNode::founder), nodeLoop, fileWork);
         failedGroups = new FailedGroups(this, data, lifeCycle);
     }
 
@@ -260,10 +268,8 @@ public final class OpenHost {
         return lifeCycle;
     }
 
-    /** The refusal of a call to a closed host. */
-    static IllegalStateException closed(long memberId) {
-        return new IllegalStateException(
-                "the host of member " + Long.toHexString(memberId) + " is closed");
+    public NewGroups newGroups() {
+        return newGroups;
     }
 
     public int lowestVersion(long group) {

@@ -93,9 +93,9 @@ final class PeerMessageHandler implements NetworkListener {
                         group(asked.group()).map(node -> RecoveryPlanner.logEnd(node, from))
                                 .orElse(Bytes.EMPTY)));
             case PeerMessage.HistoryWanted asked -> answer(asked.number(), reply,
-                    new NewGroups(host).history(asked.group(), asked.generation(), asked.route()));
+                    host.newGroups().history(asked.group(), asked.generation(), asked.route()));
             case PeerMessage.DeclaredNew told -> answer(told.number(), reply,
-                    new NewGroups(host).accept(told.group(), told.first(), told.run()));
+                    host.newGroups().accept(told.group(), told.first(), told.run()));
             case PeerMessage.Superseded notice -> recoveries.receive(notice, reply);
             case PeerMessage.LineageKnown known -> recoveries.receive(from, known);
         }

@@ -26,6 +26,8 @@ import io.jangada.raftnode.checks.Comparisons;
 import io.jangada.raftnode.checks.Diagnosis;
 import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.checks.OwnChecksum;
+import io.jangada.raftnode.creation.FirstTerm;
+import io.jangada.raftnode.creation.NewGroups;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.leadership.Leadership;
 import io.jangada.raftnode.log.GroupLoader;
@@ -47,6 +49,7 @@ import io.jangada.raftnode.repair.GroupRepair;
 import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.sessions.GuardedMachine;
+import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.snapshots.FileSets;
 import io.jangada.raftnode.snapshots.Saves;
@@ -142,7 +145,7 @@ public final class RunningNode<R> {
         long id = config.group();
         long memberId = host.settings.memberId();
         RandomGenerator random = host.settings.random();
-        SessionSetup setup = host.settings.sessions(machine);
+        SessionSetup setup = SessionSearch.in(machine).orElse(null);
         // An observer or a state machine may start a group, so this may be a shared thread.
         StateMachine<R> guarded = GuardedMachine.of(machine, setup);
 
@@ -179,7 +182,7 @@ public final class RunningNode<R> {
                 timeline.tracer(engine)));
         var health = new PeerHealth(id, host.peers, host.heartbeats,
                 peer -> host.ledger.log(peer, reported()).isIntact(group().status().membership()));
-        group = new Group(config, memberId, engine, applied, health, host.settings.standIn(machine),
+        group = new Group(config, memberId, engine, applied, health, SessionSearch.standIn(machine),
                 host.clock, host.bursts, effects);
         loop = new GroupLoop(group, host.nodeLoop, host.ticks, engine);
         node = engine.newNode();
@@ -399,6 +402,10 @@ public final class RunningNode<R> {
 
     public ReportedGroup reported() {
         return reported;
+    }
+
+    NewGroups.Founder founder() {
+        return new NewGroups.Founder(group, status(), isOpen, repair.fence(), repair.votingRight());
     }
 
     boolean isOpen() {

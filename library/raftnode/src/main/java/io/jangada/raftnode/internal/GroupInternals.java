@@ -9,7 +9,6 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.host.NewGroups;
 import io.jangada.raftnode.host.OpenHost;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.peers.AddressBook;
@@ -76,13 +75,13 @@ public final class GroupInternals {
 
     /** Checks with all known hosts whether {@code group} may be new. {@code host} need not have it. The future fails with a refusal. */
     public static CompletableFuture<Declaration> planDeclaration(RaftHost host, long group) {
-        return new NewGroups((OpenHost) invoke(RUNNING_HOST, host)).plan(group);
+        return ((OpenHost) invoke(RUNNING_HOST, host)).newGroups().plan(group);
     }
 
     /** Repeats that check, and lets the waiting founders vote if the plan still has {@code planId}. */
     public static CompletableFuture<Declaration> declareNew(RaftHost host, long group,
             String planId) {
-        return new NewGroups((OpenHost) invoke(RUNNING_HOST, host)).declare(group, planId);
+        return ((OpenHost) invoke(RUNNING_HOST, host)).newGroups().declare(group, planId);
     }
 
     /** Names the generation of a member's log. Logs with different names do not belong to the same history. */

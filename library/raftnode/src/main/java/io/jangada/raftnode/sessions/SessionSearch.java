@@ -1,9 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.sessions;
 
+import io.jangada.raft.model.Entry;
 import io.jangada.raftnode.StateMachine;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,12 @@ public final class SessionSearch {
     /** The sessions that {@link StateMachine#isPersistent} of {@code machine} reaches. */
     public static Optional<SessionSetup> in(StateMachine<?> machine) {
         return during(new GuardedMachine<>(machine)::isPersistent).map(SessionSetup::hosted);
+    }
+
+    /** See {@link SessionSetup#standIn}. */
+    public static UnaryOperator<Entry> standIn(StateMachine<?> machine) {
+        SessionSetup sessions = in(machine).orElse(null);
+        return skipped -> SessionSetup.standIn(sessions, skipped);
     }
 
     /** Makes {@code call}, and throws if it reaches sessions that {@link #in} has missed. */

@@ -1,7 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.creation;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.peers.FormerGroups;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
@@ -10,12 +11,15 @@ import java.util.Optional;
 /**
  * Searches one host for signs that a generation of a group has had a leader. Finding none proves nothing, because the host may have lost
  * them. Immutable. The search blocks.
+ *
+ * @param lacksPreVote whether the group has started on this host, without pre-votes
  */
-record LeaderEvidence(OpenHost host, long group, int generation) {
+record LeaderEvidence(GroupData data, FormerGroups formerGroups, long group, int generation,
+        boolean lacksPreVote) {
     /** The first sign, in words that follow the host's name. */
     Optional<String> find() {
         try {
-            return inOwnData(host.writer.stored(group)).or(this::inRecords);
+            return inOwnData(data.stored(group)).or(this::inRecords);
         } catch (IOException unreadable) {
             return Optional.of("cannot read the group's files: " + unreadable);
         }
@@ -35,7 +39,7 @@ record LeaderEvidence(OpenHost host, long group, int generation) {
                 && !mayCampaignAlone(stored)) {
             return Optional.of("has seen an election, in term " + term);
         }
-        Remains remains = new Remains(host.snapshots);
+        Remains remains = data.remains();
         return remains.isDropped(stored) || remains.showRunOf(stored, 0)
                 ? Optional.of("has snapshots or other files of the group")
                 : Optional.empty();
@@ -43,19 +47,18 @@ record LeaderEvidence(OpenHost host, long group, int generation) {
 
     /* With pre-votes, only a majority raises a term. Without them, a founder does so for as long as it waits. */
     private boolean mayCampaignAlone(StoredGroup stored) {
-        return stored.lastIndex() > 0
-                && host.node(group).filter(node -> !node.group().config().preVote()).isPresent();
+        return stored.lastIndex() > 0 && lacksPreVote;
     }
 
     private Optional<String> inRecords() {
-        if (host.generations.of(group).reaches(Generations.emptyStart(generation).term())) {
+        if (data.generations().of(group).reaches(Generations.emptyStart(generation).term())) {
             return Optional.of("has a record that the group was recovered from quorum loss");
         }
-        if (host.formerGroups.all().stream()
+        if (formerGroups.all().stream()
                 .anyMatch(last -> last.group() == group && showsLeader(last.at()))) {
             return Optional.of("has a record that the group moved to other hosts");
         }
-        return host.ledger.positions(group).stream().anyMatch(this::showsLeader)
+        return data.ledger().positions(group).stream().anyMatch(this::showsLeader)
                 ? Optional.of("has a record that a peer stored log entries of the group")
                 : Optional.empty();
     }

@@ -1,15 +1,17 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.creation;
 
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.loops.LogBursts;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.repair.FounderCheck.Choice;
 import io.jangada.raftnode.repair.LossScope;
+import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -85,22 +87,22 @@ import java.lang.System.Logger.Level;
  *
  * @param logIsLost whether the member has run before, and its log is new
  */
-record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
+public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, boolean logIsLost) {
 
     private static final Logger LOGGER = Loggers.named("RaftHost");
 
     /** Replaces a tombstone, and records a loss if the member has one. */
-    Choice prepare(GroupConfig config) throws IOException {
+    public Choice prepare(GroupConfig config) throws IOException {
         long group = config.group();
         StoredGroup stored = data.stored(group);
         Tombstone tombstone = Tombstone.of(stored);
         boolean asksToFound = config.start() == GroupStart.NEW
-                && !host.generations.of(group).reaches(stored.hardState().term());
+                && !data.generations().of(group).reaches(stored.hardState().term());
         if (asksToFound && tombstone == Tombstone.DESTROYED) {
             return found(config, stored);
         }
         if (asksToFound && GroupData.isJoining(stored)) {
-            LOGGER.log(host.bursts.of(Level.WARNING, "GroupStart.NEW is ignored", group),
+            LOGGER.log(bursts.of(Level.WARNING, "GroupStart.NEW is ignored", group),
                     "GroupStart.NEW is ignored, because the member is already joining the group, and is waiting to"
                             + " be added by a leader. If the group has never run, and only then, stop it, destroy"
                             + " it here, and start it"
@@ -119,8 +121,8 @@ record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
                 || left.equals(FirstTerm.rolledBack(left.term(),
                         config.members().stream().map(Member::id).toList()));
         int generation = Generations.of(left.term()) + (isUnused ? 0 : 1);
-        host.ledger.forget(config.group()); // A failed attempt to join has recorded a loss.
-        host.lossScope.begin(config.group());
+        data.ledger().forget(config.group()); // A failed attempt to join has recorded a loss.
+        data.lossScope().begin(config.group());
         data.begin(config, Generations.emptyStart(generation), null);
         return isUnused ? Choice.SAME_GENERATION : Choice.NONE;
     }
@@ -130,18 +132,18 @@ record LogStart(OpenHost host, GroupData data, boolean logIsLost) {
         long group = config.group();
         StoredGroup stored = data.stored(group);
         boolean isGone = wasGivenUp
-                || (stored.hardState().isEmpty() && (logIsLost || host.memberFile.has(group)));
+                || (stored.hardState().isEmpty() && (logIsLost || memberFile.has(group)));
         if (wasGivenUp) {
-            host.memberFile.add(group);
-            host.memberFile.flush();
+            memberFile.add(group);
+            memberFile.flush();
         } else if (stored.lastIndex() == 0) {
-            host.lossScope.begin(group);
+            data.lossScope().begin(group);
         }
         boolean foundsAlone = config.start() == GroupStart.NEW && OnlyVoter.isByConfig(config);
-        if (isGone && host.memberFile.has(group) && foundsAlone
-                && !host.storedMembers.hadOthers(group) && !data.remains().isDropped(stored)) {
-            host.memberFile.flush();
-            throw new IOException("member " + Long.toHexString(host.settings.memberId())
+        if (isGone && memberFile.has(group) && foundsAlone
+                && !data.members().hadOthers(group) && !data.remains().isDropped(stored)) {
+            memberFile.flush();
+            throw new IOException("member " + Long.toHexString(data.memberId())
                     + " has run before, but its log is gone, and group " + group
                     + " has no other member that could repair this one. If the group runs on other hosts, start"
                     + " the group here with"

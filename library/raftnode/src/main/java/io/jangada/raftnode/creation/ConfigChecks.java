@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.creation;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
@@ -13,7 +13,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 
 /** Checks that a group's configuration fits the host that starts it. */
-final class ConfigChecks {
+public final class ConfigChecks {
     private static final Logger LOGGER = Loggers.named("group.ConfigChecks");
 
     private ConfigChecks() {}
@@ -24,7 +24,7 @@ final class ConfigChecks {
      * @param recordBytesMax the largest record of the host's log
      * @throws IllegalArgumentException with the reason
      */
-    static void check(GroupConfig config, long memberId, Network network, int recordBytesMax) {
+    public static void check(GroupConfig config, long memberId, Network network, int recordBytesMax) {
         String member = Long.toHexString(memberId);
         if (config.members().stream().noneMatch(one -> one.id() == memberId)) {
             throw new IllegalArgumentException(
@@ -48,7 +48,7 @@ final class ConfigChecks {
     }
 
     /** Warns if the peers look for this member at other ports than {@code bound}. This is no error: the network may map ports. */
-    static void compareAddresses(GroupConfig config, long member, List<HostPort> bound,
+    public static void compareAddresses(GroupConfig config, long member, List<HostPort> bound,
             LogLevels levels) {
         List<HostPort> configured = config.members().stream().filter(one -> one.id() == member)
                 .flatMap(one -> one.addresses().stream()).toList();

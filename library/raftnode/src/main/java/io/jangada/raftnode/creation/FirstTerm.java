@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.creation;
 
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -9,7 +9,7 @@ import java.util.List;
  * The hard states of a member that has no log, and has seen no campaign of its generation (ADR 38). A generation's first term has no
  * election. So its vote is free to tell how the member came there, and means nothing to the core or to earlier releases.
  */
-final class FirstTerm {
+public final class FirstTerm {
     /** Beside a tombstone: the member has only waited to join, so the host acts as if it had never had the group. */
     static final HardState CANCELLED_JOIN = new HardState(Generations.BOOTSTRAP.term(), 1, 0);
 
@@ -36,7 +36,7 @@ final class FirstTerm {
     }
 
     /** Whether {@code stored} is from {@link #returning}, and there is an earlier range of terms to return to. */
-    static boolean mayGoBack(HardState stored) {
+    public static boolean mayGoBack(HardState stored) {
         return !Generations.hasCampaigned(stored.term()) && stored.vote() == RETURNING;
     }
 }

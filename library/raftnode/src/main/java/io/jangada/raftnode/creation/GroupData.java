@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.creation;
 
 import static io.jangada.wal.internal.Futures.failureOf;
 
@@ -38,17 +38,17 @@ import org.jspecify.annotations.Nullable;
  * Writes the beginning and the end of a group's data. Each takes effect with one batch of the log. The group does not run meanwhile, and
  * the caller holds its {@linkplain GroupLocks lock}. The methods that write block. Thread-safe: immutable.
  */
-record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
+public record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
         StoredMembers members, LongFunction<SessionUse> sessionUse, PromiseLedger ledger,
         LossScope lossScope, BindingsFile bindings, ValidGenerations generations,
         BooleanSupplier closing) {
 
-    StoredGroup stored(long group) {
+    public StoredGroup stored(long group) {
         return writer.stored(group);
     }
 
     /** Whether the member waits for its first snapshot: it has a term, but neither a log nor a tombstone. */
-    static boolean isJoining(StoredGroup stored) {
+    public static boolean isJoining(StoredGroup stored) {
         return !stored.hardState().isEmpty() && stored.lastIndex() == 0
                 && Tombstone.of(stored) == Tombstone.NONE;
     }
@@ -59,12 +59,12 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
                 && stored.hardState().equals(FirstTerm.CANCELLED_JOIN));
     }
 
-    Remains remains() {
+    public Remains remains() {
         return new Remains(snapshots);
     }
 
     /** Makes the last writes of a stopped group durable. Otherwise they would follow those of its next start. */
-    void release(long group) throws IOException {
+    public void release(long group) throws IOException {
         onWalLoop(group, () -> {
             writer.release(group);
             return true;
@@ -88,7 +88,7 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
     }
 
     /** Writes {@code state} as the durable snapshot at {@code first}. */
-    void writeSnapshot(long group, SnapshotMark first, StateWriter state) throws IOException {
+    public void writeSnapshot(long group, SnapshotMark first, StateWriter state) throws IOException {
         try (SnapshotWriter out = snapshots.store().begin(group, first.id(), first.confState(),
                 0)) {
             state.writeTo(out);
@@ -106,7 +106,7 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
                 Generations.hasCampaigned(last.term()) ? last : FirstTerm.returning(last.term()));
     }
 
-    void discard(long group) throws IOException {
+    public void discard(long group) throws IOException {
         Tombstone before = Tombstone.of(stored(group));
         members.discarded(group);
         replaceLog(group, before == Tombstone.NONE ? Tombstone.DISCARDED : before,
@@ -114,7 +114,7 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
         remains().delete(group);
     }
 
-    void destroy(long group) throws IOException {
+    public void destroy(long group) throws IOException {
         HardState last = leftByDestruction(stored(group));
         replaceLog(group, Tombstone.DESTROYING, last);
         remains().delete(group);
@@ -141,7 +141,7 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
     }
 
     /** Completes a destruction that a crash or a failure has interrupted. */
-    void maybeFinishDestroying(long group) throws IOException {
+    public void maybeFinishDestroying(long group) throws IOException {
         if (Tombstone.of(stored(group)) == Tombstone.DESTROYING) {
             destroy(group);
         }
@@ -169,13 +169,19 @@ record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDir
         return wasAlone ? new HardState(first.term(), 0, 0) : stored.hardState();
     }
 
-    void checkOpen() {
+    public void checkOpen() {
         if (closing.getAsBoolean()) {
-            throw OpenHost.closed(memberId);
+            throw hostClosed(memberId);
         }
     }
 
-    void writeNow(long group, boolean resets, SnapshotMark mark, HardState hardState)
+    /** The refusal of a call to a closed host. */
+    public static IllegalStateException hostClosed(long memberId) {
+        return new IllegalStateException(
+                "the host of member " + Long.toHexString(memberId) + " is closed");
+    }
+
+    public void writeNow(long group, boolean resets, SnapshotMark mark, HardState hardState)
             throws IOException {
         StorageAppend append = new StorageAppend(hardState, List.of(), Snapshot.EMPTY, List.of(),
                 null);

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.creation;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -18,8 +18,8 @@ import java.util.Optional;
  * <p>An earlier release <em>dropped</em> a log that it could not read. It left the tombstone of a discarded group, the snapshots, and the
  * readable entries in {@code damaged/GROUP-INDEX.entries}.
  */
-record Remains(SnapshotDirectory snapshots) {
-    boolean isDropped(StoredGroup stored) throws IOException {
+public record Remains(SnapshotDirectory snapshots) {
+    public boolean isDropped(StoredGroup stored) throws IOException {
         return Tombstone.of(stored) == Tombstone.DISCARDED
                 && (snapshots.store().hasBefore(stored.group(), Long.MAX_VALUE)
                         || !savedEntries(stored.group()).isEmpty());
@@ -42,7 +42,7 @@ record Remains(SnapshotDirectory snapshots) {
         return reached.isPresent();
     }
 
-    static IllegalArgumentException inTheWay(long group) {
+    public static IllegalArgumentException inTheWay(long group) {
         return new IllegalArgumentException("this host has no log of group " + group
                 + ", but still has its snapshots or other files, which may be the last copy of its data: use a"
                 + " different group number,"

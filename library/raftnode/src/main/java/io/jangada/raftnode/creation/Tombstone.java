@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.creation;
 
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
@@ -11,7 +11,7 @@ import java.util.Arrays;
  * What the log keeps of a group whose data the application has given up, beside its term and vote. A tombstone is a mark at index 0, so it
  * becomes durable in one batch with the removal of the entries. Earlier releases take it for the mark of an empty log.
  */
-enum Tombstone {
+public enum Tombstone {
     /** The group has no tombstone. */
     NONE(0), DISCARDED(1),
     /** The group is destroyed, and may still have files. */
@@ -24,7 +24,7 @@ enum Tombstone {
         this.code = code;
     }
 
-    static Tombstone of(StoredGroup group) {
+    public static Tombstone of(StoredGroup group) {
         return Arrays.stream(values()).filter(one -> one.mark().equals(group.mark())).findFirst()
                 .orElse(NONE);
     }

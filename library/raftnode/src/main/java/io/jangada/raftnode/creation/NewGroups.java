@@ -1,14 +1,23 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.creation;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AskResult;
+import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.peers.FormerGroups;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupHistory;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.repair.Fence;
+import io.jangada.raftnode.repair.MemberFile;
+import io.jangada.raftnode.repair.VotingRight;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.Groups;
 import io.jangada.raftnode.status.internal.Declaration;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.SnapshotMark;
@@ -19,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -29,9 +39,15 @@ import java.util.stream.Collectors;
  *
  * <p>Immutable. No method blocks. A refusal fails the future with an {@link IllegalStateException}.
  */
-public record NewGroups(OpenHost host) {
+public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups formerGroups, Peers peers,
+        Questions questions, Groups<Founder> started, EventLoop nodeLoop, Executor fileWork) {
+
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
     private static final Bytes ACCEPTED = new FieldWriter().flag(true).toBytes();
+
+    /** This host's member of a group that has started. It {@code isOpen} if the peers may send it messages. */
+    public record Founder(Group group, RaftStatus status, boolean isOpen, Fence fence,
+            VotingRight votingRight) {}
 
     /** Asks all known hosts, and changes nothing. */
     public CompletableFuture<Declaration> plan(long group) {
@@ -53,12 +69,12 @@ public record NewGroups(OpenHost host) {
     }
 
     private int generation(long group) {
-        return Generations.of(host.writer.stored(group).hardState().term());
+        return Generations.of(data.stored(group).hardState().term());
     }
 
     private CompletableFuture<Map<Long, GroupHistory>> survey(long group, int generation) {
         return new HistorySurvey(route -> history(group, generation, route))
-                .beginAt(host.settings.memberId());
+                .beginAt(data.memberId());
     }
 
     private static Declaration judge(long group, int generation, Map<Long, GroupHistory> answers) {
@@ -111,7 +127,7 @@ public record NewGroups(OpenHost host) {
         Map<Long, CompletableFuture<Bytes>> told = new TreeMap<>();
         answers.forEach((id, history) -> {
             if (history.waits()) {
-                told.put(id, id == host.settings.memberId()
+                told.put(id, id == data.memberId()
                         ? accept(group, history.first(), history.run())
                         : ask(id, number -> new PeerMessage.DeclaredNew(number, group,
                                 history.first(), history.run())));
@@ -129,62 +145,65 @@ public record NewGroups(OpenHost host) {
     }
 
     /** Answers or relays a {@link PeerMessage.HistoryWanted}. */
-    CompletableFuture<Bytes> history(long group, int generation, List<Long> route) {
+    public CompletableFuture<Bytes> history(long group, int generation, List<Long> route) {
         return route.isEmpty()
                 ? CompletableFuture.supplyAsync(() -> ownHistory(group, generation).encode(),
-                        host.fileWork)
+                        fileWork)
                 : ask(route.get(0), number -> new PeerMessage.HistoryWanted(number, group,
                         generation, route.subList(1, route.size())));
     }
 
     private GroupHistory ownHistory(long group, int generation) {
-        SnapshotMark first = host.writer.stored(group).mark();
-        Set<Long> known = new TreeSet<>(host.peers.all());
-        known.addAll(host.peers.book().ids()); // The members of groups that have not started.
-        known.remove(host.settings.memberId());
-        return new GroupHistory(host.memberFile.saved().run(),
-                new LeaderEvidence(host, group, generation).find().orElse(""), first.id(),
+        SnapshotMark first = data.stored(group).mark();
+        Set<Long> known = new TreeSet<>(peers.all());
+        known.addAll(peers.book().ids()); // The members of groups that have not started.
+        known.remove(data.memberId());
+        Founder own = started.get(group);
+        var evidence = new LeaderEvidence(data, formerGroups, group, generation,
+                own != null && !own.group().config().preVote());
+        return new GroupHistory(memberFile.saved().run(),
+                evidence.find().orElse(""), first.id(),
                 first.confState().voters().stream().sorted().toList(),
-                host.node(group).filter(node -> waits(node, first.id())).isPresent(), known,
-                known.stream().filter(host.peers::isConnected).collect(Collectors.toSet()));
+                own != null && waits(own, first.id()), known,
+                known.stream().filter(peers::isConnected).collect(Collectors.toSet()));
     }
 
     /**
      * Answers a {@link PeerMessage.DeclaredNew}. It may arrive after the group has run and this host has lost another disk, so it names the
      * run. If a leader has appeared since the survey, the member leaves its repair to that leader.
      */
-    CompletableFuture<Bytes> accept(long group, EntryId first, Run run) {
+    public CompletableFuture<Bytes> accept(long group, EntryId first, Run run) {
         return CompletableFuture.supplyAsync(() -> {
-            RunningNode<?> node = host.groups.get(group);
-            if (node == null || node.group().isStopped()
-                    || !run.equals(host.memberFile.saved().run())) {
+            Founder own = started.get(group);
+            if (own == null || own.group().isStopped()
+                    || !run.equals(memberFile.saved().run())) {
                 return Bytes.EMPTY;
             }
-            if (waits(node, first)) {
-                host.lossScope.declareNew(group);
-                node.reported().votingRight().declaredNew();
+            if (waits(own, first)) {
+                data.lossScope().declareNew(group);
+                own.votingRight().declaredNew();
             }
             return ACCEPTED;
-        }, host.nodeLoop).thenCompose(this::onceDurable);
+        }, nodeLoop).thenCompose(this::onceDurable);
     }
 
     /* A crash must not bring the loss back after the operator has seen a success. */
     private CompletableFuture<Bytes> onceDurable(Bytes answer) {
         CompletableFuture<Bytes> durable = new CompletableFuture<>();
-        host.memberFile.afterSave(() -> durable.complete(answer));
-        host.nodeLoop.schedule(() -> durable.complete(Bytes.EMPTY), ANSWER_WITHIN.toNanos());
+        memberFile.afterSave(() -> durable.complete(answer));
+        nodeLoop.schedule(() -> durable.complete(Bytes.EMPTY), ANSWER_WITHIN.toNanos());
         return durable;
     }
 
-    private boolean waits(RunningNode<?> node, EntryId first) {
-        RaftStatus status = node.status();
-        return node.isOpen() && !status.stopped() && host.memberFile.has(node.group().id())
+    private boolean waits(Founder own, EntryId first) {
+        RaftStatus status = own.status();
+        return own.isOpen() && !status.stopped() && memberFile.has(own.group().id())
                 && status.leader() == 0 && status.last().equals(first) && first.index() > 0
-                && !Generations.isPastStart(first) && node.reported().fence().isOwn(first.term());
+                && !Generations.isPastStart(first) && own.fence().isOwn(first.term());
     }
 
     private CompletableFuture<Bytes> ask(long peer, LongFunction<PeerMessage> question) {
-        return host.questions.ask(peer, question, ANSWER_WITHIN).thenApply(
+        return questions.ask(peer, question, ANSWER_WITHIN).thenApply(
                 result -> result instanceof AskResult.Answered(Bytes body) ? body : Bytes.EMPTY);
     }
 
