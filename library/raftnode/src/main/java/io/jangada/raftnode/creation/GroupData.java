@@ -87,6 +87,12 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop, Snap
         writeNow(group, true, mark, new HardState(first.term(), 0, mark.index()));
     }
 
+    /** The start of a log with this member as the only voter. */
+    public SnapshotMark markAlone(long term, long index) {
+        return new SnapshotMark(new EntryId(term, index),
+                ConfState.ofVoters(List.of(memberId)));
+    }
+
     /** Writes {@code state} as the durable snapshot at {@code first}. */
     public void writeSnapshot(long group, SnapshotMark first, StateWriter state) throws IOException {
         try (SnapshotWriter out = snapshots.store().begin(group, first.id(), first.confState(),

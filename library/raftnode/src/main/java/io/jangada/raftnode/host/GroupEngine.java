@@ -247,7 +247,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         switch (input) {
             case GroupEvent.ReadsQueued() -> parts.reads.beginRound();
             case GroupEvent.StaleReadQueued() -> parts.reads.queued().startTimer();
-            case GroupEvent.Export(var file, var result) -> new Exporter(parts, file).begin(result);
+            case GroupEvent.Export(var file, var result) -> parts.runningExport(file).begin(result);
             case GroupEvent.Inspect(Channels channels, var result) -> {
                 // A fault in here fails the call, and not the group.
                 var unusedEnd = result.completeAsync(() -> inside(channels), Runnable::run);

@@ -14,6 +14,7 @@ import io.jangada.raftnode.creation.GroupCreation;
 import io.jangada.raftnode.creation.GroupData;
 import io.jangada.raftnode.creation.LogStart;
 import io.jangada.raftnode.creation.Tombstone;
+import io.jangada.raftnode.export.ExportRestore;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -207,7 +208,8 @@ public final class LifeCycle {
                                 + " already exists on this host: call RaftHost.start to run the existing group, or"
                                 + " restore the export under a different group number");
             }
-            EntryId first = recovery(group).beginFrom(export, config, machine);
+            EntryId first = new ExportRestore(data, host.settings.clusterId(),
+                    host.settings.random(), host.bursts).beginFrom(export, config, machine);
             RunningNode<R> node = launch(config, machine);
             node.snapshots().agreement().save(first);
             return node;
@@ -260,7 +262,7 @@ public final class LifeCycle {
     }
 
     private DisasterRecovery recovery(long group) {
-        return new DisasterRecovery(host, data, data.stored(group));
+        return new DisasterRecovery(data, host.settings.random(), data.stored(group));
     }
 
     public void discard(long group) throws IOException {

@@ -131,6 +131,7 @@ public final class OpenHost {
     final Introductions introductions;
     final LeaderBalancer balancer;
     final Questions questions;
+    final GroupData data;
     final FailedGroups failedGroups;
 
     private final EventLoop walLoop;
@@ -202,7 +203,7 @@ public final class OpenHost {
         balancer = new LeaderBalancer(peers, groups.view(node -> node.leadership.next()),
                 nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
-        var data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
+        data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
                 from::sessionUse, ledger, lossScope, bindings, generations, closing::get);
         lifeCycle = new LifeCycle(this, data, new GroupCreation(data, peers, bursts),
                 new LogStart(data, memberFile, bursts, wal.isNew() && run.number() > 1));

@@ -28,6 +28,9 @@ import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.checks.OwnChecksum;
 import io.jangada.raftnode.creation.FirstTerm;
 import io.jangada.raftnode.creation.NewGroups;
+import io.jangada.raftnode.export.ExportTarget;
+import io.jangada.raftnode.export.FailedExport;
+import io.jangada.raftnode.export.RunningExport;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.leadership.Leadership;
 import io.jangada.raftnode.log.GroupLoader;
@@ -279,7 +282,27 @@ public final class RunningNode<R> {
     }
 
     public CompletableFuture<GroupExport> export(Path file) {
-        return new Exporter(this, requireNonNull(file, "file")).export();
+        ExportTarget target = exportTarget(requireNonNull(file, "file"));
+        if (group.isStopped()) {
+            return ended.thenCompose(ignored -> group.status().failure().isPresent()
+                    ? host.failedGroups.atRest(this,
+                            () -> new FailedExport(target, host.data, machine, status().commit())
+                                    .write())
+                    : CompletableFuture.failedFuture(target.refusal("the group has stopped")));
+        }
+        CompletableFuture<GroupExport> done = call(end -> new GroupEvent.Export(file, end));
+        CompletableFuture<?> unusedStop = ended
+                .thenRun(() -> done.completeExceptionally(target.refusal("the group has stopped")));
+        return done;
+    }
+
+    RunningExport runningExport(Path file) {
+        return new RunningExport(exportTarget(file), this::status, storage, applyLoop, applier,
+                reads);
+    }
+
+    private ExportTarget exportTarget(Path file) {
+        return new ExportTarget(group, host.settings.clusterId(), host.settings.disk(), file);
     }
 
     public CompletableFuture<RecoveryPlanner.Plan> planRecovery() {

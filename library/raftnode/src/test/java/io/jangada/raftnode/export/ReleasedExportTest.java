@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.export;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,114 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.export;
+
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.HardState;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.creation.GroupData;
+import io.jangada.raftnode.creation.Remains;
+import io.jangada.raftnode.log.LogTail;
+import io.jangada.raftnode.loops.LogBursts;
+import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.sessions.GuardedMachine;
+import io.jangada.raftnode.sessions.SessionSearch;
+import io.jangada.wal.SnapshotMark;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+
+/** Starts a group from an export. The caller holds the group's lock, and the group does not run. The methods block. */
+public record ExportRestore(GroupData data, long clusterId, RandomGenerator random,
+        LogBursts bursts) {
+
+    private static final Logger LOGGER = Loggers.named("NewGroup");
+    /** The least gap: 100,000 entries a second need four months to fill it. */
+    private static final long GAP_MIN = 1L << 40;
+    private static final long GAP_MAX = 1L << 44;
+
+    /**
+     * Applies {@code export}, and lets a new group's log begin with the result. One member begins, and the others get its state: so no two
+     * members of the group can begin from different exports.
+     *
+     * <p>The new log begins far beyond the export's end. The old group may have gone on after the export, and its indexes live on outside, as
+     * the IDs of sessions for example. A client of such a session must find it expired, and not find another client's. The gap has a random
+     * part, because the same export may begin one group after the other.
+     *
+     * @return the position of the first snapshot
+     */
+    public EntryId beginFrom(Path export, GroupConfig config, StateMachine<?> machine) throws IOException {
+        StateMachine<?> guarded = GuardedMachine.of(machine, SessionSearch.in(machine).orElse(null));
+        UnaryOperator<Entry> standIn = SessionSearch.standIn(machine);
+        if (config.members().size() > 1) {
+            throw new IllegalArgumentException(
+                    "a group that is restored from an export must start with one"
+                            + " member, but GroupConfig.members has "
+                            + config.members().size()
+                            + ": start the others with GroupStart.JOIN, and add them");
+        }
+        SnapshotMark first = new ExportFile(data.snapshots().disk(), export)
+                .read((head, state) -> firstSnapshot(head, state, config, guarded, standIn));
+        data.writeNow(config.group(), false, first,
+                new HardState(first.id().term(), 0, first.index()));
+        return first.id();
+    }
+
+    private SnapshotMark firstSnapshot(ExportFile.Head head, InputStream exported,
+            GroupConfig config, StateMachine<?> machine, UnaryOperator<Entry> standIn)
+            throws IOException {
+        if (head.clusterId() == clusterId) {
+            throw new IllegalArgumentException("the export and this host both have cluster ID "
+                    + Long.toHexString(head.clusterId())
+                    + ": give the host a new cluster ID, which keeps"
+                    + " the old members out of the new group");
+        }
+        LogTail tail = head.tail().skipping(config, standIn);
+        long term = Generations.inFirstRange(tail.last().term());
+        // An interrupted attempt leaves a snapshot of this term. A group that has run from it has a higher one.
+        if (data.snapshots().store().newest(config.group())
+                .filter(file -> file.id().term() != term || file.id().index() < GAP_MIN)
+                .isPresent()) {
+            throw Remains.inTheWay(config.group());
+        }
+        // An interrupted attempt may also leave the export's own state as a save.
+        if (data.snapshots().lastSave(config.group()).filter(Generations::isPastStart)
+                .filter(id -> !id.equals(tail.base().last())).isPresent()) {
+            throw Remains.inTheWay(config.group());
+        }
+        data.snapshots().maybeAttach(data.stored(config.group()), machine, random);
+        // A state machine may rely on these two calls coming first.
+        boolean isPersistent = machine.isPersistent();
+        AppliedState unusedState = machine.recover();
+        var saved = new BufferedInputStream(exported);
+        saved.mark(1);
+        boolean isEmpty = saved.read() < 0;
+        saved.reset();
+        if (isEmpty && Generations.isEmptyStart(tail.base().last()) && !isPersistent) {
+            machine.initialize(tail.base()); // The group had failed before its first snapshot.
+        } else {
+            machine.restore(tail.base(), saved);
+        }
+        tail.applyTo(machine, config);
+        SnapshotMark first = data.markAlone(term,
+                tail.last().index() + random.nextLong(GAP_MIN, GAP_MAX));
+        data.snapshots().store().deleteBefore(config.group(), Long.MAX_VALUE); // Left by an interrupted attempt.
+        try (StateSnapshot state = machine.snapshot()) {
+            data.writeSnapshot(config.group(), first, state);
+        }
+        LOGGER.log(
+                bursts.of(Level.INFO, "restoring group from an export", config.group()),
+                "restoring group from an export group=" + config.group()
+                        + " oldCluster=" + Long.toHexString(head.clusterId()) + " oldGroup="
+                        + head.group() + " oldLast=" + tail.last() + " index=" + first.index());
+        return first;
+    }
+}

@@ -1,0 +1,27 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.export;
+
+import io.jangada.raftnode.StateWriter;
+import io.jangada.raftnode.log.LogTail;
+import io.jangada.raftnode.state.Group;
+import io.jangada.wal.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+
+/** The file into which a member exports a group. Immutable. */
+public record ExportTarget(Group group, long clusterId, Disk disk, Path file) {
+    LogTail write(LogTail logged, StateWriter state, BooleanSupplier isCancelled)
+            throws IOException {
+        LogTail tail = logged.skipping(group.config(), group.skipped()::standIn);
+        new ExportFile(disk, file).write(
+                new ExportFile.Head(clusterId, group.id(), tail), state,
+                isCancelled);
+        return tail;
+    }
+
+    public IllegalStateException refusal(Object why) {
+        return new IllegalStateException("member " + Long.toHexString(group.memberId())
+                + " cannot export group " + group.id() + ": " + why);
+    }
+}
