@@ -2,7 +2,7 @@
 package io.jangada.raftnode;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.host.RecoveryPlanner;
+import io.jangada.raftnode.disaster.RecoveryPlanner;
 import io.jangada.raftnode.protocol.internal.Generations;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +17,7 @@ public final class RecoveryPlan {
 
     /** The number of the group. */
     public long group() {
-        return plan.node().group().id();
+        return plan.survivor().group().id();
     }
 
     /** The survivor's last entry. The group applies the whole log up to it, since any of these entries may have been acknowledged. */

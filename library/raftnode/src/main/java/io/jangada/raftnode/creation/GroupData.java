@@ -43,6 +43,11 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop, Snap
         LossScope lossScope, BindingsFile bindings, ValidGenerations generations,
         BooleanSupplier closing) {
 
+    /** Work on the data of one group. */
+    public interface Change<T> {
+        T make() throws IOException;
+    }
+
     public StoredGroup stored(long group) {
         return writer.stored(group);
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 record FailedGroups(OpenHost host, GroupData data, LifeCycle lifeCycle) {
 
     /** Runs {@code change} in the background, once a stopped {@code node} has ended its last task. It stays in the registry. */
-    <T> CompletableFuture<T> atRest(RunningNode<?> node, LifeCycle.Change<T> change) {
+    <T> CompletableFuture<T> atRest(RunningNode<?> node, GroupData.Change<T> change) {
         long group = node.group().id();
         CompletableFuture<T> result = new GuardedFuture<>();
         Runnable work = () -> {

@@ -14,6 +14,8 @@ import io.jangada.raftnode.creation.GroupCreation;
 import io.jangada.raftnode.creation.GroupData;
 import io.jangada.raftnode.creation.LogStart;
 import io.jangada.raftnode.creation.Tombstone;
+import io.jangada.raftnode.disaster.DisasterRecovery;
+import io.jangada.raftnode.disaster.RecoveryPlanner;
 import io.jangada.raftnode.export.ExportRestore;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.Loggers;
@@ -62,10 +64,6 @@ public final class LifeCycle {
 
     /** See {@code HostedGroup}. */
     public record Listed(long group, int generation, List<Member> members, boolean isRunning) {}
-
-    interface Change<T> {
-        T make() throws IOException;
-    }
 
     LifeCycle(OpenHost host, GroupData data, GroupCreation creation, LogStart logStart) {
         this.host = host;
@@ -249,13 +247,14 @@ public final class LifeCycle {
     }
 
     public void recover(RecoveryPlanner.Plan plan) throws IOException {
-        long group = plan.node().group().id();
+        long group = plan.survivor().group().id();
         locked(group, () -> {
-            if (groups.get(group) != plan.node()) {
+            RunningNode<?> node = groups.get(group);
+            if (node == null || node.group() != plan.survivor().group()) {
                 throw DisasterRecovery.outdated(group);
             }
             settle(group);
-            plan.node().snapshots().agreement().save(plan.last());
+            node.snapshots().agreement().save(plan.last());
             recovery(group).decide(plan);
             return true;
         });
@@ -282,7 +281,7 @@ public final class LifeCycle {
     }
 
     /** Makes {@code change} while no other call changes the data of {@code group}. Blocks. */
-    <T> T locked(long group, Change<T> change) throws IOException {
+    <T> T locked(long group, GroupData.Change<T> change) throws IOException {
         locks.lock(group);
         try {
             data.checkOpen();

@@ -90,7 +90,7 @@ final class PeerMessageHandler implements NetworkListener {
             }
             case PeerMessage.LogEndWanted asked ->
                 reply.accept(new PeerMessage.Answer(asked.number(),
-                        group(asked.group()).map(node -> RecoveryPlanner.logEnd(node, from))
+                        group(asked.group()).map(node -> node.survivor().logEnd(from))
                                 .orElse(Bytes.EMPTY)));
             case PeerMessage.HistoryWanted asked -> answer(asked.number(), reply,
                     host.newGroups().history(asked.group(), asked.generation(), asked.route()));

@@ -18,7 +18,6 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.SnapshotProgress;
 import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.SupersededException;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.LazyApplies;
 import io.jangada.raftnode.checks.CommitWatch;
@@ -28,6 +27,8 @@ import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.checks.OwnChecksum;
 import io.jangada.raftnode.creation.FirstTerm;
 import io.jangada.raftnode.creation.NewGroups;
+import io.jangada.raftnode.disaster.OwnSurvivor;
+import io.jangada.raftnode.disaster.RecoveryPlanner;
 import io.jangada.raftnode.export.ExportTarget;
 import io.jangada.raftnode.export.FailedExport;
 import io.jangada.raftnode.export.RunningExport;
@@ -262,11 +263,6 @@ public final class RunningNode<R> {
         repair.fence().verdict(node.status().last()).ifPresent(loop::fail);
     }
 
-    /** Whether the {@link Fence} has stopped the group. */
-    boolean isFenced() {
-        return group.status().failure().filter(SupersededException.class::isInstance).isPresent();
-    }
-
     /** Posts the event that {@code call} makes for a new future, and returns that future. */
     public <T> CompletableFuture<T> call(Function<CompletableFuture<T>, GroupEvent> call) {
         CompletableFuture<T> result = new GuardedFuture<>();
@@ -306,7 +302,13 @@ public final class RunningNode<R> {
     }
 
     public CompletableFuture<RecoveryPlanner.Plan> planRecovery() {
-        return new RecoveryPlanner(this).plan(ended);
+        return new RecoveryPlanner(survivor(), host.data, host.peers, host.questions, host.nodeLoop,
+                change -> host.failedGroups.atRest(this, change)).plan(ended, host.closed);
+    }
+
+    OwnSurvivor survivor() {
+        return new OwnSurvivor(group, this::status, storage, reads, snapshots,
+                repair.votingRight());
     }
 
     public GroupDetails details() {

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.disaster;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Generations;

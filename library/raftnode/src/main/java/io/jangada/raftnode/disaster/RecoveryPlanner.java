@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.disaster;
 
 import static io.jangada.raft.internal.Sequences.lastOf;
 
@@ -9,18 +9,19 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.UnavailableException;
 import io.jangada.raftnode.AskResult;
+import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.ReadResult;
+import io.jangada.raftnode.creation.GroupData;
 import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
-import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.wire.internal.FieldReader;
-import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Finds out whether a group has lost its majority, and whether this member is the best survivor (ADR 30). A fenced member gets a plan too,
@@ -53,7 +55,7 @@ public final class RecoveryPlanner {
      * @param first the entry after which the new log begins
      * @param known the recoveries that this one replaces
      */
-    public record Plan(RunningNode<?> node, EntryId last, long commit,
+    public record Plan(OwnSurvivor survivor, EntryId last, long commit,
             NavigableMap<Long, Long> terms, Set<Long> missing, EntryId first, Lineage known) {
         /** The generations of the other recoveries, whose writes the group loses. A rival may have this member's own generation. */
         public List<Integer> abandoned() {
@@ -77,7 +79,7 @@ public final class RecoveryPlanner {
 
         @Override
         public String toString() {
-            return "group " + node.group().id() + " keeps all writes up to index "
+            return "group " + survivor.group().id() + " keeps all writes up to index "
                     + commit
                     + ", and " + (last.index() - commit) + " more entries up to " + last
                     + "; it loses all other writes that the members "
@@ -92,66 +94,64 @@ public final class RecoveryPlanner {
     /** The logs of the peers that have answered, and the recoveries that this host knew when it asked. */
     private record Survey(Map<Long, Survivors.Log> logs, Lineage known) {}
 
-    private final RunningNode<?> node;
-    private final OpenHost host;
+    private final OwnSurvivor survivor;
     private final Group group;
+    private final GroupData data;
+    private final Peers peers;
+    private final Questions questions;
+    private final EventLoop nodeLoop;
+    private final Function<GroupData.Change<Boolean>, CompletableFuture<Boolean>> atRest;
     private final CompletableFuture<Plan> result = new GuardedFuture<>();
 
-    RecoveryPlanner(RunningNode<?> node) {
-        this.node = node;
-        host = node.host();
-        group = node.group();
-    }
-
-    /** The answer of a peer's {@code node} to the {@link PeerMessage.LogEndWanted} of {@code survivor}. */
-    static Bytes logEnd(RunningNode<?> node, long survivor) {
-        GroupStatus status = node.group().status();
-        return node.group().isStopped() && (!node.isFenced() || status.isRemoved())
-                ? Bytes.EMPTY
-                : new FieldWriter().entryId(node.status().last())
-                        .flag(status.isRemoved() && !status.membership().lacks(survivor))
-                        .int64(node.status().commit()).flag(hasLoss(node)).toBytes();
-    }
-
-    private static boolean hasLoss(RunningNode<?> node) {
-        return node.repair.votingRight().state() == VotingRight.State.LOST_DATA;
+    /** @param atRest reads the data of the stopped group in the background, under its lock */
+    public RecoveryPlanner(OwnSurvivor survivor, GroupData data, Peers peers, Questions questions,
+            EventLoop nodeLoop,
+            Function<GroupData.Change<Boolean>, CompletableFuture<Boolean>> atRest) {
+        this.survivor = survivor;
+        this.group = survivor.group();
+        this.data = data;
+        this.peers = peers;
+        this.questions = questions;
+        this.nodeLoop = nodeLoop;
+        this.atRest = atRest;
     }
 
     /** @param ended completes when the group has stopped, and its loops drop all tasks */
-    CompletableFuture<Plan> plan(CompletableFuture<Void> ended) {
+    public CompletableFuture<Plan> plan(CompletableFuture<Void> ended,
+            CompletableFuture<Void> hostClosed) {
         CompletableFuture<?> unusedStop = ended.thenRun(() -> {
-            if (node.isFenced()) {
-                CompletableFuture<?> unusedClose = host.closed
+            if (survivor.isFenced()) {
+                CompletableFuture<?> unusedClose = hostClosed
                         .thenRun(() -> refuse("the host is closed"));
             } else {
                 refuseAsStopped();
             }
         });
-        host.nodeLoop.schedule(this::tryToRead, WAIT_ELECTION_TIMEOUTS
+        nodeLoop.schedule(this::tryToRead, WAIT_ELECTION_TIMEOUTS
                 * group.config().tick().toNanos() * group.config().electionTimeoutTicks());
         return result;
     }
 
     private void tryToRead() {
-        CompletableFuture<?> unusedEnd = node.reads().readIndex().thenAccept(read -> {
+        CompletableFuture<?> unusedEnd = survivor.reads().readIndex().thenAccept(read -> {
             if (read instanceof ReadResult.Ready) {
                 refuse("the group has a leader with a majority: remove or replace its lost members instead");
             } else if (!result.isDone()) {
-                host.nodeLoop.execute(this::askPeers);
+                nodeLoop.execute(this::askPeers);
             }
         });
     }
 
     private void askPeers() {
-        Lineage known = host.generations.of(group.id());
+        Lineage known = data.generations().of(group.id());
         Set<Long> asked = group.members();
-        asked.addAll(host.peers.all()); // The group may have moved to any host, or been recovered there.
+        asked.addAll(peers.all()); // The group may have moved to any host, or been recovered there.
         asked.remove(group.memberId());
         Map<Long, CompletableFuture<AskResult>> answers = new TreeMap<>();
-        asked.forEach(peer -> answers.put(peer, host.questions.ask(peer,
+        asked.forEach(peer -> answers.put(peer, questions.ask(peer,
                 number -> new PeerMessage.LogEndWanted(number, group.id()), ANSWER_WITHIN)));
         failWith(CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-                .thenRunAsync(() -> decide(survey(answers, known)), host.nodeLoop));
+                .thenRunAsync(() -> decide(survey(answers, known)), nodeLoop));
     }
 
     private Survey survey(Map<Long, CompletableFuture<AskResult>> answers, Lineage known) {
@@ -164,7 +164,7 @@ public final class RecoveryPlanner {
                 // If both know that the peer has left, it cannot recover the group, and must not keep this member from that.
                 boolean hasLeft = in.hasMore() && in.flag() && !group.members().contains(peer);
                 if (counts(end, hasLeft, known)) {
-                    GroupReport report = host.ledger.lastReport(peer, group.id()); // For a peer of 0.5.0 or earlier.
+                    GroupReport report = data.ledger().lastReport(peer, group.id()); // For a peer of 0.5.0 or earlier.
                     logs.put(peer, in.hasMore()
                             ? new Survivors.Log(end, Math.min(end.index(), in.int64()), in.flag())
                             : new Survivors.Log(end,
@@ -178,7 +178,7 @@ public final class RecoveryPlanner {
 
     /* A member of another generation is no survivor if it is fenced, or waits there without entries while this one is valid. */
     private boolean counts(EntryId end, boolean hasLeft, Lineage known) {
-        long ownTerm = node.status().last().term();
+        long ownTerm = survivor.status().get().last().term();
         if (end.index() == 0 || Generations.range(end.term()) == Generations.range(ownTerm)) {
             return !hasLeft;
         }
@@ -187,14 +187,14 @@ public final class RecoveryPlanner {
     }
 
     private void decide(Survey survey) {
-        if (node.group().isStopped()) {
-            failWith(host.failedGroups.atRest(node, () -> {
+        if (group.isStopped()) {
+            failWith(atRest.apply(() -> {
                 decideAtRest(survey);
                 return true;
             }));
             return;
         }
-        RaftStatus own = node.status();
+        RaftStatus own = survivor.status().get();
         boolean hasMajority = group.status().isMajority(voter -> voter == own.memberId()
                 ? own.votes()
                 : survey.logs().containsKey(voter) && group.health().counts(voter));
@@ -214,18 +214,18 @@ public final class RecoveryPlanner {
 
     /* A member that was fenced at its start has applied none of its log, so the disk may know newer members. */
     private void decideAtRest(Survey survey) throws IOException {
-        RaftStatus own = node.status();
-        StoredGroup stored = host.writer.stored(group.id());
+        RaftStatus own = survivor.status().get();
+        StoredGroup stored = data.stored(group.id());
         List<String> valid = survey.logs().entrySet().stream()
                 .filter(log -> survey.known().admits(log.getValue().end().term()))
                 .map(log -> Long.toHexString(log.getKey())).toList();
-        Set<Long> members = host.storedMembers.read(group.id(), own.confState());
+        Set<Long> members = data.members().read(group.id(), own.confState());
         if (survey.known().isAmbiguous(own.last().term())) { // The log of a stranger may belong to the rival.
             survey.logs().keySet().retainAll(members);
         }
-        if (!node.isFenced()) {
+        if (!survivor.isFenced()) {
             refuseAsStopped();
-        } else if (!survey.known().equals(host.generations.of(group.id()))) {
+        } else if (!survey.known().equals(data.generations().of(group.id()))) {
             refuse("this member has just learned of another recovery of the group: check the member's problems in"
                     + " RaftNode.details or jangada groups show before you plan again");
         } else if (!valid.isEmpty()) {
@@ -240,7 +240,7 @@ public final class RecoveryPlanner {
     }
 
     private boolean maybeRefuseState() {
-        node.snapshots.obstacleToRecovery().ifPresent(this::refuse);
+        survivor.snapshots().obstacleToRecovery().ifPresent(this::refuse);
         return result.isDone();
     }
 
@@ -255,14 +255,14 @@ public final class RecoveryPlanner {
 
     private Survivors survivors(RaftStatus own, Survey survey) {
         return new Survivors(survey.logs(), own.memberId(),
-                new Survivors.Log(own.last(), own.commit(), hasLoss(node)));
+                new Survivors.Log(own.last(), own.commit(), survivor.hasLoss()));
     }
 
     private boolean maybeNameBetter(RaftStatus own, Survey survey) {
         Survivors survivors = survivors(own, survey);
         long best = survivors.best().getKey();
         boolean isDisputed = survey.logs().entrySet().stream()
-                .anyMatch(log -> host.ledger.isRefused(log.getKey())
+                .anyMatch(log -> data.ledger().isRefused(log.getKey())
                         && Generations.isPastStart(log.getValue().end()));
         if (isDisputed || survivors.mayHaveTwoHistories()) {
             refuse("the surviving members may have two diverged histories, and either may be the correct one: "
@@ -296,7 +296,7 @@ public final class RecoveryPlanner {
         missing.removeAll(survivors(own, survey).intact().keySet());
         int before = Math.max(Generations.reachedBy(own.last()), survey.known().newest());
         try {
-            result.complete(new Plan(node, own.last(), own.commit(),
+            result.complete(new Plan(survivor, own.last(), own.commit(),
                     Collections.unmodifiableNavigableMap(terms),
                     Collections.unmodifiableSet(missing),
                     Generations.recoveredStart(before + 1 + rank), survey.known()));
@@ -311,7 +311,7 @@ public final class RecoveryPlanner {
             throws CompactedException, UnavailableException {
         NavigableMap<Long, Long> terms = new TreeMap<>();
         for (long index = own.commit() + 1; index <= own.last().index(); index++) {
-            addTerm(terms, new EntryId(node.storage.term(index), index));
+            addTerm(terms, new EntryId(survivor.storage().term(index), index));
         }
         return terms;
     }

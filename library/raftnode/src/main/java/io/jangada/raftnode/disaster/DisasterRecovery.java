@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.disaster;
 
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>The caller holds the group's lock, and the group does not run. The methods block.
  */
-record DisasterRecovery(GroupData data, RandomGenerator random, StoredGroup stored) {
+public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGroup stored) {
 
     private static final Logger LOGGER = Loggers.named("RaftHost");
 
@@ -43,11 +43,11 @@ record DisasterRecovery(GroupData data, RandomGenerator random, StoredGroup stor
      * <li>The next start turns those entries into the first snapshot.
      * </ol>
      */
-    void decide(RecoveryPlanner.Plan plan) throws IOException {
-        RunningNode<?> node = plan.node();
+    public void decide(RecoveryPlanner.Plan plan) throws IOException {
+        OwnSurvivor survivor = plan.survivor();
         if (!data.generations().of(stored.group()).equals(plan.known())
-                || (node.group().status().failure().isPresent() && !node.isFenced())
-                || !node.status().last().equals(plan.last())
+                || (survivor.group().status().failure().isPresent() && !survivor.isFenced())
+                || !survivor.status().get().last().equals(plan.last())
                 || stored.lastIndex() != plan.last().index()) {
             throw outdated(stored.group());
         }
@@ -62,14 +62,14 @@ record DisasterRecovery(GroupData data, RandomGenerator random, StoredGroup stor
                 "recovering from quorum loss, with this member as the only voter: " + plan);
     }
 
-    static IllegalArgumentException outdated(long group) {
+    public static IllegalArgumentException outdated(long group) {
         return new IllegalArgumentException("group " + group
                 + " has changed on this host since the recovery plan was made, or the plan was made on a different"
                 + " host. Start the group. If the group still has no majority, create a new recovery plan");
     }
 
     /** On a survivor, turns the state after the old log into the first snapshot of the new generation. A start repeats this after a crash. */
-    void maybeFinish(GroupConfig config, StateMachine<?> machine) throws IOException {
+    public void maybeFinish(GroupConfig config, StateMachine<?> machine) throws IOException {
         EntryId end = new EntryId(stored.mark().id().term(), stored.lastIndex());
         if (!Generations.supersedes(stored.hardState().term(), end)
                 || stored.hardState().vote() != data.memberId()) {

@@ -1,0 +1,39 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.disaster;
+
+import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.SupersededException;
+import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.reads.Reads;
+import io.jangada.raftnode.repair.VotingRight;
+import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.GroupStatus;
+import io.jangada.raftnode.storage.GroupStorage;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import java.util.function.Supplier;
+
+/** This host's member of a group, as a candidate for a disaster recovery. It may have stopped. Thread-safe. */
+public record OwnSurvivor(Group group, Supplier<RaftStatus> status, GroupStorage storage,
+        Reads reads, Snapshots snapshots, VotingRight votingRight) {
+
+    /** The answer to the {@link PeerMessage.LogEndWanted} of {@code survivor}. */
+    public Bytes logEnd(long survivor) {
+        GroupStatus own = group.status();
+        return group.isStopped() && (!isFenced() || own.isRemoved())
+                ? Bytes.EMPTY
+                : new FieldWriter().entryId(status.get().last())
+                        .flag(own.isRemoved() && !own.membership().lacks(survivor))
+                        .int64(status.get().commit()).flag(hasLoss()).toBytes();
+    }
+
+    boolean hasLoss() {
+        return votingRight.state() == VotingRight.State.LOST_DATA;
+    }
+
+    /** Whether the {@code Fence} has stopped the group. */
+    boolean isFenced() {
+        return group.status().failure().filter(SupersededException.class::isInstance).isPresent();
+    }
+}
