@@ -32,6 +32,9 @@ import io.jangada.raftnode.disaster.RecoveryPlanner;
 import io.jangada.raftnode.export.ExportTarget;
 import io.jangada.raftnode.export.FailedExport;
 import io.jangada.raftnode.export.RunningExport;
+import io.jangada.raftnode.filter.Drops;
+import io.jangada.raftnode.filter.MessageGate;
+import io.jangada.raftnode.filter.Situations;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.leadership.Leadership;
 import io.jangada.raftnode.log.GroupLoader;
@@ -127,6 +130,7 @@ public final class RunningNode<R> {
     final Optional<FirstStates> firstStates;
     final Diagnosis diagnosis;
     private final CommitWatch commitWatch;
+    private final MessageGate gate;
     final FounderCheck founderCheck;
     /** The parts, in the order in which they tick and stop. */
     final List<GroupPart> all;
@@ -230,6 +234,12 @@ public final class RunningNode<R> {
         commitWatch = new CommitWatch(group, host.ledger, this::mayStayBehind);
         founderCheck = new FounderCheck(group, loop, repair.fence(), repair.votingRight(),
                 host.ledger, choice);
+        gate = new MessageGate(reported,
+                new Situations(reported, node::status, host.lossDetection, host.ledger,
+                        host.writer),
+                new Drops(reported, proposals.forwarded(), host.peers, host.lossDetection,
+                        host.recoveries, host.instruments),
+                timeline, sleep, peers, leadership.handOver(), applier, snapshots);
         all = Stream.concat(
                 Stream.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, repair,
                         membership, log, snapshots, comparisons, diagnosis, commitWatch,
@@ -378,7 +388,7 @@ public final class RunningNode<R> {
     }
 
     public MessageGate gate() {
-        return new MessageGate(this);
+        return gate;
     }
 
     public OpenHost host() {
