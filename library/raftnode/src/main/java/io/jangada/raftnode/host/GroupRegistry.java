@@ -1,17 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
-import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,13 +49,6 @@ final class GroupRegistry {
     /** Gives all groups {@code event} at once, without a task for each. Node loop. */
     void handleInAll(GroupEvent event) {
         groups.values().forEach(node -> node.loop.handle(event));
-    }
-
-    /** For a {@link LeaderDrain}. */
-    List<Supplier<CompletableFuture<Void>>> handOvers() {
-        return groups.values().stream()
-                .<Supplier<CompletableFuture<Void>>>map(node -> node::stepDown)
-                .toList();
     }
 
     int count() {

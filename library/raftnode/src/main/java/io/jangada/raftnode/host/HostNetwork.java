@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.network.tcp.TcpIdentity;
@@ -14,6 +15,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -52,6 +54,10 @@ record HostNetwork(Network network, @Nullable EventLoopGroup own) {
         return tls == null
                 ? options
                 : options.withTls(tls.open(background));
+    }
+
+    List<HostPort> boundAddresses() {
+        return network instanceof TcpNetwork tcp ? tcp.boundAddresses() : List.of();
     }
 
     /** Closes the network. Blocks until it delivers no more messages. */

@@ -17,8 +17,12 @@ import io.jangada.raftnode.creation.Tombstone;
 import io.jangada.raftnode.disaster.DisasterRecovery;
 import io.jangada.raftnode.disaster.RecoveryPlanner;
 import io.jangada.raftnode.export.ExportRestore;
+import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.loops.LogBursts;
 import io.jangada.raftnode.loops.Loggers;
+import io.jangada.raftnode.loops.WorkCount;
+import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.repair.FounderCheck;
@@ -53,11 +57,17 @@ public final class LifeCycle {
     /** How long a call waits for the last tasks of a stopped group. */
     private static final long REST_SECONDS = 10;
 
-    private final OpenHost host;
+    private final HostSettings settings;
+    private final HostNetwork transport;
     private final GroupRegistry groups;
     private final GroupData data;
     private final GroupCreation creation;
     private final LogStart logStart;
+    private final Peers peers;
+    private final Introductions introductions;
+    private final LogBursts bursts;
+    private final WorkCount fileTasks;
+    private final Assembly assembly;
     private final GroupLocks locks = new GroupLocks();
     /** The groups for which the log may still buffer records: they have run, or a call has failed. */
     private final Set<Long> unsettled = ConcurrentHashMap.newKeySet();
@@ -65,26 +75,40 @@ public final class LifeCycle {
     /** See {@code HostedGroup}. */
     public record Listed(long group, int generation, List<Member> members, boolean isRunning) {}
 
-    LifeCycle(OpenHost host, GroupData data, GroupCreation creation, LogStart logStart) {
-        this.host = host;
-        this.data = data;
+    /** Makes the parts of a group. See the constructor of {@link RunningNode}. */
+    interface Assembly {
+        <R> RunningNode<R> of(GroupConfig config, StateMachine<R> machine, Agreement agreement,
+                FounderCheck.Choice choice) throws IOException;
+    }
+
+    LifeCycle(HostSettings settings, HostNetwork transport, GroupRegistry groups,
+            GroupCreation creation, LogStart logStart, Peers peers, Introductions introductions,
+            LogBursts bursts, WorkCount fileTasks, Assembly assembly) {
+        this.settings = settings;
+        this.transport = transport;
+        this.groups = groups;
+        this.data = creation.data();
         this.creation = creation;
         this.logStart = logStart;
-        groups = host.groups;
+        this.peers = peers;
+        this.bursts = bursts;
+        this.introductions = introductions;
+        this.fileTasks = fileTasks;
+        this.assembly = assembly;
     }
 
     /** Finds the stored groups. Called once, before the network starts. */
     void open(Wal wal) throws IOException {
-        host.lossScope.open(logStart.logIsLost());
+        data.lossScope().open(logStart.logIsLost());
         for (StoredGroup group : wal.groups()) {
             // Earlier releases kept a recovery only in the term.
-            host.generations.learn(group.group(), Lineage.ofTerm(group.hardState().term()));
+            data.generations().learn(group.group(), Lineage.ofTerm(group.hardState().term()));
             if (group.lastIndex() > 0) {
-                host.peers.expect(group.group());
+                peers.expect(group.group());
             }
             if (Tombstone.of(group) != Tombstone.NONE
                     || Generations.range(group.hardState().term()) > 0) {
-                host.peers.becomeShared();
+                peers.becomeShared();
             }
         }
         for (StoredGroup group : wal.groups()) {
@@ -101,7 +125,7 @@ public final class LifeCycle {
 
     public List<Listed> list() {
         data.checkOpen();
-        return host.writer.stored().stream()
+        return data.writer().stored().stream()
                 .filter(stored -> stored.lastIndex() > 0 || groups.runs(stored.group())
                         || GroupData.isJoining(stored) || isDropped(stored))
                 .map(this::describe).toList();
@@ -119,19 +143,19 @@ public final class LifeCycle {
         long group = stored.group();
         RunningNode<?> node = groups.get(group);
         Set<Long> ids = new TreeSet<>(node == null
-                ? host.storedMembers.read(group, stored.mark().confState())
+                ? data.members().read(group, stored.mark().confState())
                 : node.group().members());
         if (ids.isEmpty() && !GroupData.isJoining(stored)) { // A dropped log named the members, so any known host may be one.
-            ids.addAll(host.peers.book().ids());
+            ids.addAll(peers.book().ids());
         }
-        ids.add(host.settings.memberId());
+        ids.add(settings.memberId());
         return new Listed(group, Generations.of(stored.hardState().term()),
-                host.peers.book().members(ids), groups.runs(group));
+                peers.book().members(ids), groups.runs(group));
     }
 
     private void check(GroupConfig config) {
-        ConfigChecks.check(config, host.settings.memberId(), host.network(),
-                host.settings.wal().recordBytesMax());
+        ConfigChecks.check(config, settings.memberId(), transport.network(),
+                settings.wal().recordBytesMax());
     }
 
     public boolean create(GroupConfig config, int generation, @Nullable StateWriter state)
@@ -206,8 +230,8 @@ public final class LifeCycle {
                                 + " already exists on this host: call RaftHost.start to run the existing group, or"
                                 + " restore the export under a different group number");
             }
-            EntryId first = new ExportRestore(data, host.settings.clusterId(),
-                    host.settings.random(), host.bursts).beginFrom(export, config, machine);
+            EntryId first = new ExportRestore(data, settings.clusterId(),
+                    settings.random(), bursts).beginFrom(export, config, machine);
             RunningNode<R> node = launch(config, machine);
             node.snapshots().agreement().save(first);
             return node;
@@ -217,18 +241,16 @@ public final class LifeCycle {
     private <R> RunningNode<R> launch(GroupConfig config, StateMachine<R> machine)
             throws IOException {
         long group = config.group();
-        Agreement agreement = host.settings.sessionUse(group).check(machine,
-                host.settings.version(), data.stored(group), config.skippedEntries());
+        Agreement agreement = settings.sessionUse(group).check(machine,
+                settings.version(), data.stored(group), config.skippedEntries());
         recovery(group).maybeFinish(config, machine);
         creation.saveAddresses(config);
         FounderCheck.Choice choice = logStart.prepare(config);
-        if (host.settings.transport().plugged() == null) {
-            ConfigChecks.compareAddresses(config, host.settings.memberId(), host.boundAddresses(),
-                    host.bursts);
+        if (settings.transport().plugged() == null) {
+            ConfigChecks.compareAddresses(config, settings.memberId(), transport.boundAddresses(),
+                    bursts);
         }
-        RunningNode<R> node = new RunningNode<>(host, config, machine, agreement,
-                (resets, mark, hardState) -> data.writeNow(group, resets, mark, hardState),
-                choice);
+        RunningNode<R> node = assembly.of(config, machine, agreement, choice);
         groups.add(node);
         node.start();
         if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.
@@ -261,7 +283,7 @@ public final class LifeCycle {
     }
 
     private DisasterRecovery recovery(long group) {
-        return new DisasterRecovery(data, host.settings.random(), data.stored(group));
+        return new DisasterRecovery(data, settings.random(), data.stored(group));
     }
 
     public void discard(long group) throws IOException {
@@ -280,8 +302,36 @@ public final class LifeCycle {
         });
     }
 
+    /** Runs {@code change} in the background, once a {@code node} that a failure has stopped has ended its last task. It stays in the registry. */
+    <T> CompletableFuture<T> atRest(RunningNode<?> node, GroupData.Change<T> change) {
+        long group = node.group().id();
+        CompletableFuture<T> result = new GuardedFuture<>();
+        Runnable work = () -> {
+            try {
+                result.complete(locked(group, () -> {
+                    if (groups.get(group) != node) {
+                        throw new IllegalStateException("group " + group
+                                + " was restarted, destroyed or otherwise changed after this RaftNode stopped: if"
+                                + " the group is running again, use its new RaftNode");
+                    }
+                    data.release(group);
+                    return change.make();
+                }));
+            } catch (IOException | RuntimeException | StackOverflowError | LinkageError
+                    | AssertionError failed) {
+                result.completeExceptionally(failed);
+            }
+        };
+        CompletableFuture<?> unusedEnd = node.released().thenRun(() -> {
+            if (!fileTasks.maybeExecute(settings.loops().background(), work)) {
+                result.completeExceptionally(GroupData.hostClosed(data.memberId()));
+            }
+        });
+        return result;
+    }
+
     /** Makes {@code change} while no other call changes the data of {@code group}. Blocks. */
-    <T> T locked(long group, GroupData.Change<T> change) throws IOException {
+    private <T> T locked(long group, GroupData.Change<T> change) throws IOException {
         locks.lock(group);
         try {
             data.checkOpen();
@@ -304,10 +354,10 @@ public final class LifeCycle {
         if (stopped != null) {
             awaitRest(group);
             stopped.peers().flush();
-            host.ledger.keepPromises(stopped.reported());
+            data.ledger().keepPromises(stopped.reported());
             unsettled.add(group);
             groups.remove(group);
-            host.introductions.changed(group);
+            introductions.changed(group);
         }
         if (unsettled.contains(group)) {
             data.release(group);

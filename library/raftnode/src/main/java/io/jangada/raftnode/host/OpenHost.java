@@ -4,13 +4,15 @@ package io.jangada.raftnode.host;
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.network.internal.NettyCheck;
-import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.checks.Watchdog;
 import io.jangada.raftnode.creation.GroupCreation;
 import io.jangada.raftnode.creation.GroupData;
 import io.jangada.raftnode.creation.LogStart;
@@ -19,7 +21,9 @@ import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.LossDetection;
 import io.jangada.raftnode.gossip.PeerRemovals;
 import io.jangada.raftnode.gossip.RecoveryNotices;
+import io.jangada.raftnode.gossip.RemovalNotices;
 import io.jangada.raftnode.gossip.ValidGenerations;
+import io.jangada.raftnode.leadership.LateProposals;
 import io.jangada.raftnode.leadership.LeaderBalancer;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.loops.ApplyPool;
@@ -38,6 +42,7 @@ import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.peers.StoredMembers;
 import io.jangada.raftnode.peers.UnknownGroups;
 import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.repair.FounderCheck;
 import io.jangada.raftnode.repair.LossMark;
 import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.MemberFile;
@@ -49,6 +54,7 @@ import io.jangada.raftnode.snapshots.SaveWatch;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.SnapshotSlots;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
@@ -78,6 +84,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -132,7 +139,6 @@ public final class OpenHost {
     final LeaderBalancer balancer;
     final Questions questions;
     final GroupData data;
-    final FailedGroups failedGroups;
 
     private final EventLoop walLoop;
     private final HostNetwork transport;
@@ -205,11 +211,11 @@ public final class OpenHost {
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
                 from::sessionUse, ledger, lossScope, bindings, generations, closing::get);
-        lifeCycle = new LifeCycle(this, data, new GroupCreation(data, peers, bursts),
-                new LogStart(data, memberFile, bursts, wal.isNew() && run.number() > 1));
+        lifeCycle = new LifeCycle(from, transport, groups, new GroupCreation(data, peers, bursts),
+                new LogStart(data, memberFile, bursts, wal.isNew() && run.number() > 1),
+                peers, introductions, bursts, fileTasks, this::assemble);
         newGroups = new NewGroups(data, memberFile, formerGroups, peers, questions,
                 groups.view(RunningNode::founder), nodeLoop, fileWork);
-        failedGroups = new FailedGroups(this, data, lifeCycle);
     }
 
     /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
@@ -243,12 +249,14 @@ public final class OpenHost {
             loops = host.loops();
             made.set(host);
             host.lifeCycle.open(wal);
-            transport.network().start(new PeerMessageHandler(host));
+            transport.network().start(host.newMessageHandler());
             host.introductions.start();
             new SlowDisk(host.writer::forcingNanos, host::diskSlow).watch(nodeLoop);
             new Watchdog(nodeLoop, host.sharedSnapshots.watch(), host.writer.stalls(),
                     host.applyPool, host.peers,
-                    host.introductions, host.groups).watch();
+                    host.introductions, host.groups.view(node -> new Watchdog.Watched(node.group(),
+                            node.applyLoop, node.loop::handle)))
+                    .watch();
             opened = true;
             return host;
         } finally {
@@ -263,6 +271,18 @@ public final class OpenHost {
                 }
             }
         }
+    }
+
+    private <R> RunningNode<R> assemble(GroupConfig config, StateMachine<R> machine,
+            Agreement agreement, FounderCheck.Choice choice) throws IOException {
+        return new RunningNode<>(this, config, machine, agreement, choice);
+    }
+
+    private PeerMessageHandler newMessageHandler() {
+        return new PeerMessageHandler(settings.clusterId(), groups, nodeLoop, peers, heartbeats,
+                introductions, questions, balancer, unknownGroups, newGroups,
+                new RemovalNotices(peers, nodeLoop, groups.view(RunningNode::reported)),
+                recoveries);
     }
 
     public LifeCycle lifeCycle() {
@@ -298,7 +318,7 @@ public final class OpenHost {
     }
 
     public List<HostPort> boundAddresses() {
-        return network() instanceof TcpNetwork tcp ? tcp.boundAddresses() : List.of();
+        return transport.boundAddresses();
     }
 
     /** The groups that have started, including those that have stopped since. */
@@ -360,8 +380,10 @@ public final class OpenHost {
             return closed;
         }
         nodeLoop.execute(this::declineLeadership);
-        var late = new LateProposals(this, this::stopAll);
-        CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, groups.handOvers())
+        var late = new LateProposals(
+                groups.view(node -> new LateProposals.Leaving(node.group(), node.leadership.handOver())),
+                questions, nodeLoop, clock, this::stopAll);
+        CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, groups.<Consumer<GroupEvent>>view(node -> node.loop::handle).all())
                 .whenComplete((ignored, failure) -> late.await());
         return closed;
     }

@@ -7,9 +7,17 @@ import io.jangada.network.SnapshotOffer;
 import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.checks.FirstStates;
+import io.jangada.raftnode.creation.NewGroups;
+import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.RecoveryNotices;
 import io.jangada.raftnode.gossip.RemovalNotices;
+import io.jangada.raftnode.leadership.LeaderBalancer;
+import io.jangada.raftnode.peers.Heartbeats;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.peers.Questions;
+import io.jangada.raftnode.peers.UnknownGroups;
 import io.jangada.raftnode.protocol.internal.ChangeAnswer;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
@@ -21,23 +29,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Passes all that the network delivers to the part of the host that handles it. The network's threads call it. */
-final class PeerMessageHandler implements NetworkListener {
-    private final OpenHost host;
-    private final RemovalNotices removals;
-    private final RecoveryNotices recoveries;
-
-    PeerMessageHandler(OpenHost host) {
-        this.host = host;
-        removals = new RemovalNotices(host.peers, host.nodeLoop,
-                host.groups.view(RunningNode::reported));
-        recoveries = host.recoveries;
-    }
+record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLoop, Peers peers,
+        Heartbeats heartbeats, Introductions introductions, Questions questions,
+        LeaderBalancer balancer, UnknownGroups unknownGroups, NewGroups newGroups,
+        RemovalNotices removals, RecoveryNotices recoveries) implements NetworkListener {
 
     @Override
     public boolean receive(long group, Message sent) {
-        RunningNode<?> node = host.groups.get(group);
+        RunningNode<?> node = groups.get(group);
         if (node == null || !node.isOpen()) {
-            host.unknownGroups.heard(group, sent.from());
+            unknownGroups.heard(group, sent.from());
             return false;
         }
         return node.gate().receive(sent);
@@ -54,24 +55,24 @@ final class PeerMessageHandler implements NetworkListener {
     private void handle(long from, PeerMessage message, Consumer<PeerMessage> reply) {
         switch (message) {
             case PeerMessage.Introduction introduction -> introduced(from, introduction, reply);
-            case PeerMessage.HostHeartbeat heartbeat -> host.heartbeats.receive(from, heartbeat);
-            case PeerMessage.ReportAnswer answer -> host.introductions.receive(from, answer);
+            case PeerMessage.HostHeartbeat heartbeat -> heartbeats.receive(from, heartbeat);
+            case PeerMessage.ReportAnswer answer -> introductions.receive(from, answer);
             case PeerMessage.ReportPage page -> {
                 recoveries.tell(page.report().asks().named(), reply);
-                host.introductions.receive(from, page, reply);
+                introductions.receive(from, page, reply);
             }
-            case PeerMessage.PageAnswer answer -> host.introductions.receive(from, answer);
-            case PeerMessage.PagesWanted ignored -> host.introductions.pagesWanted(from);
+            case PeerMessage.PageAnswer answer -> introductions.receive(from, answer);
+            case PeerMessage.PagesWanted ignored -> introductions.pagesWanted(from);
             case PeerMessage.ProposalsRefused refusal ->
                 post(refusal.group(), new GroupEvent.ForwardRefused(refusal));
             case PeerMessage.Removed(long group, long index) ->
                 post(group, new GroupEvent.RemovalReported(from, index));
             case PeerMessage.LeaderOffer offer ->
-                host.nodeLoop.execute(() -> host.balancer.receive(from, offer, reply));
+                nodeLoop.execute(() -> balancer.receive(from, offer, reply));
             case PeerMessage.LeaderAnswer answer ->
-                host.nodeLoop.execute(() -> host.balancer.receive(from, answer));
-            case PeerMessage.Question question -> host.questions.receive(from, question, reply);
-            case PeerMessage.Answer answer -> host.questions.receive(from, answer);
+                nodeLoop.execute(() -> balancer.receive(from, answer));
+            case PeerMessage.Question question -> questions.receive(from, question, reply);
+            case PeerMessage.Answer answer -> questions.receive(from, answer);
             case PeerMessage.ChecksumWanted asked -> {
                 CompletableFuture<?> unusedEnd = group(asked.group()).map(
                         node -> asked.index() == FirstStates.INDEX
@@ -93,9 +94,9 @@ final class PeerMessageHandler implements NetworkListener {
                         group(asked.group()).map(node -> node.survivor().logEnd(from))
                                 .orElse(Bytes.EMPTY)));
             case PeerMessage.HistoryWanted asked -> answer(asked.number(), reply,
-                    host.newGroups().history(asked.group(), asked.generation(), asked.route()));
+                    newGroups.history(asked.group(), asked.generation(), asked.route()));
             case PeerMessage.DeclaredNew told -> answer(told.number(), reply,
-                    host.newGroups().accept(told.group(), told.first(), told.run()));
+                    newGroups.accept(told.group(), told.first(), told.run()));
             case PeerMessage.Superseded notice -> recoveries.receive(notice, reply);
             case PeerMessage.LineageKnown known -> recoveries.receive(from, known);
         }
@@ -109,14 +110,14 @@ final class PeerMessageHandler implements NetworkListener {
 
     /* All groups wake if the peer now runs another kind of release, or if the state of its disk has changed. */
     private void introduced(long from, PeerMessage.Introduction now, Consumer<PeerMessage> reply) {
-        PeerMessage.Introduction before = host.peers.introduction(from);
+        PeerMessage.Introduction before = peers.introduction(from);
         // A peer that starts asks about its groups before it votes. So it hears of a recovery before it gets the answer.
         recoveries.tell(now.report().asks().named(), reply);
         recoveries.introduced(from, now.report().run(), reply);
-        host.introductions.receive(from, now, reply);
+        introductions.receive(from, now, reply);
         if (now.knowsManyGroups() != (before == null || before.knowsManyGroups())
                 || !now.fullDisks().equals(before == null ? GroupSet.NONE : before.fullDisks())) {
-            host.nodeLoop.execute(() -> host.groups.handleInAll(new GroupEvent.PeerChanged()));
+            nodeLoop.execute(() -> groups.handleInAll(new GroupEvent.PeerChanged()));
         }
     }
 
@@ -134,15 +135,15 @@ final class PeerMessageHandler implements NetworkListener {
 
     @Override
     public void connected(long peer) {
-        host.introductions.introduce(peer);
-        host.peers.connected(peer);
+        introductions.introduce(peer);
+        peers.connected(peer);
     }
 
     @Override
     public void gone(long peer) {
-        host.nodeLoop.execute(() -> { // The cores run after this task, and so see the peer's rows gone.
-            host.groups.handleInAll(new GroupEvent.PeerGone(peer));
-            host.heartbeats.gone(peer);
+        nodeLoop.execute(() -> { // The cores run after this task, and so see the peer's rows gone.
+            groups.handleInAll(new GroupEvent.PeerGone(peer));
+            heartbeats.gone(peer);
         });
     }
 
@@ -155,7 +156,7 @@ final class PeerMessageHandler implements NetworkListener {
     public Optional<Bytes> roster(long group) {
         return group(group)
                 .map(node -> MemberAddresses
-                        .encodeRoster(host.settings.clusterId(), node.peers().roster()))
+                        .encodeRoster(clusterId, node.peers().roster()))
                 .filter(roster -> roster.size() <= Network.NOTE_BYTES_MAX);
     }
 
@@ -171,6 +172,6 @@ final class PeerMessageHandler implements NetworkListener {
     }
 
     private Optional<RunningNode<?>> group(long id) {
-        return Optional.<RunningNode<?>>ofNullable(host.groups.get(id)).filter(RunningNode::isOpen);
+        return Optional.<RunningNode<?>>ofNullable(groups.get(id)).filter(RunningNode::isOpen);
     }
 }

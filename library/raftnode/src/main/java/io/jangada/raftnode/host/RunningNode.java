@@ -23,6 +23,7 @@ import io.jangada.raftnode.apply.LazyApplies;
 import io.jangada.raftnode.checks.CommitWatch;
 import io.jangada.raftnode.checks.Comparisons;
 import io.jangada.raftnode.checks.Diagnosis;
+import io.jangada.raftnode.checks.FailureLog;
 import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.checks.OwnChecksum;
 import io.jangada.raftnode.creation.FirstTerm;
@@ -35,7 +36,6 @@ import io.jangada.raftnode.export.RunningExport;
 import io.jangada.raftnode.filter.Drops;
 import io.jangada.raftnode.filter.MessageGate;
 import io.jangada.raftnode.filter.Situations;
-import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.leadership.Leadership;
 import io.jangada.raftnode.log.GroupLoader;
 import io.jangada.raftnode.log.GroupLog;
@@ -147,7 +147,7 @@ public final class RunningNode<R> {
      * @param choice the generation that this start has chosen
      */
     RunningNode(OpenHost host, GroupConfig config, StateMachine<R> machine, Agreement agreement,
-            GroupLoader.LogWriter marks, FounderCheck.Choice choice) throws IOException {
+            FounderCheck.Choice choice) throws IOException {
         this.host = host;
         this.machine = machine;
         long id = config.group();
@@ -170,6 +170,8 @@ public final class RunningNode<R> {
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         Bindings bindings = new Bindings(id, host.bindings);
+        GroupLoader.LogWriter marks = (resets, mark, state) -> host.data.writeNow(id, resets, mark,
+                state);
         var loaded = new GroupLoader(config, guarded, host.snapshots.store(), marks,
                 memberId, host.writer, host.memberFile::add, host.storedMembers::hadOthers,
                 host.bursts, bindings, saves == null ? null : saves.root()).load(storage,
@@ -280,18 +282,11 @@ public final class RunningNode<R> {
         return result;
     }
 
-    /** Begins a hand-over for a {@link LeaderDrain}, and returns its end. Node loop. */
-    CompletableFuture<Void> stepDown() {
-        var call = new GroupEvent.StepDown(new CompletableFuture<>());
-        loop.handle(call);
-        return call.result().thenAccept(ignored -> {});
-    }
-
     public CompletableFuture<GroupExport> export(Path file) {
         ExportTarget target = exportTarget(requireNonNull(file, "file"));
         if (group.isStopped()) {
             return ended.thenCompose(ignored -> group.status().failure().isPresent()
-                    ? host.failedGroups.atRest(this,
+                    ? host.lifeCycle().atRest(this,
                             () -> new FailedExport(target, host.data, machine, status().commit())
                                     .write())
                     : CompletableFuture.failedFuture(target.refusal("the group has stopped")));
@@ -313,7 +308,7 @@ public final class RunningNode<R> {
 
     public CompletableFuture<RecoveryPlanner.Plan> planRecovery() {
         return new RecoveryPlanner(survivor(), host.data, host.peers, host.questions, host.nodeLoop,
-                change -> host.failedGroups.atRest(this, change)).plan(ended, host.closed);
+                change -> host.lifeCycle().atRest(this, change)).plan(ended, host.closed);
     }
 
     OwnSurvivor survivor() {

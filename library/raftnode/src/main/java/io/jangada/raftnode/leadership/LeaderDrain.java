@@ -2,11 +2,12 @@
 package io.jangada.raftnode.leadership;
 
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.state.GroupEvent;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /**
  * Runs the {@link HandOver}s of a host that closes or stalls, a limited number at a time. Each takes an election. Thousands at once would
@@ -19,11 +20,11 @@ public final class LeaderDrain {
     public static final long HOST_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
     private final EventLoop nodeLoop;
-    private final Iterator<Supplier<CompletableFuture<Void>>> waiting;
+    private final Iterator<Consumer<GroupEvent>> waiting;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private int openCount;
 
-    private LeaderDrain(EventLoop nodeLoop, Iterator<Supplier<CompletableFuture<Void>>> waiting) {
+    private LeaderDrain(EventLoop nodeLoop, Iterator<Consumer<GroupEvent>> waiting) {
         this.nodeLoop = nodeLoop;
         this.waiting = waiting;
     }
@@ -31,19 +32,21 @@ public final class LeaderDrain {
     /**
      * Begins the hand-overs. Thread-safe.
      *
-     * @param handOvers each begins the hand-over of one group, and returns its end
+     * @param groups each gives one group an event without a queue
      * @return completes when all have ended, or the time is up
      */
     public static CompletableFuture<Void> begin(EventLoop nodeLoop,
-            List<Supplier<CompletableFuture<Void>>> handOvers) {
-        LeaderDrain drain = new LeaderDrain(nodeLoop, handOvers.iterator());
+            List<Consumer<GroupEvent>> groups) {
+        LeaderDrain drain = new LeaderDrain(nodeLoop, groups.iterator());
         nodeLoop.execute(drain::beginMore);
         return drain.within(HOST_NANOS_MAX, drain.over);
     }
 
     private void beginMore() {
         while (openCount < OPEN_MAX && waiting.hasNext() && !over.isDone()) {
-            CompletableFuture<Void> one = waiting.next().get();
+            var call = new GroupEvent.StepDown(new CompletableFuture<>());
+            waiting.next().accept(call);
+            CompletableFuture<Void> one = call.result().thenAccept(ignored -> {});
             if (!one.isDone()) {
                 openCount++;
                 CompletableFuture<?> unusedEnd = within(GROUP_NANOS_MAX, one).thenRunAsync(() -> {

@@ -1,9 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.checks;
 
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.leadership.LeaderDrain;
+import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.ApplyWaits;
 import io.jangada.raftnode.loops.ProgressMeter;
@@ -13,25 +14,30 @@ import io.jangada.raftnode.protocol.internal.Stalls;
 import io.jangada.raftnode.snapshots.SaveWatch;
 import io.jangada.raftnode.state.ApplyHealth;
 import io.jangada.raftnode.state.ApplyState;
+import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Groups;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /**
  * Checks the progress of this host's disk and apply loops twice a second. It tells the peers what stalls, so that they give this host no
  * leaders. It hands over the groups that must not lead here, also the sleeping ones. {@link ApplyHealth} judges each apply loop, and the
  * disk has the same time limits. It also sets the pace of the {@link SaveWatch}. Belongs to the node loop.
  */
-record Watchdog(EventLoop nodeLoop, SaveWatch saves, ProgressMeter disk, ApplyPool apply,
+public record Watchdog(EventLoop nodeLoop, SaveWatch saves, ProgressMeter disk, ApplyPool apply,
         Peers peers,
-        Introductions introductions, GroupRegistry groups) {
+        Introductions introductions, Groups<Watched> groups) {
+
+    /** A group, and its way to get an event without a queue. */
+    public record Watched(Group group, ApplyLoop applyLoop, Consumer<GroupEvent> atOnce) {}
 
     /** Checks until the loop closes. */
-    void watch() {
+    public void watch() {
         nodeLoop.schedule(this::check, ApplyHealth.CHECK_INTERVAL.toNanos());
     }
 
@@ -48,17 +54,18 @@ record Watchdog(EventLoop nodeLoop, SaveWatch saves, ProgressMeter disk, ApplyPo
 
     private void checkGroups(int diskChecks, ApplyWaits waits) {
         Set<Long> stalled = new HashSet<>();
-        List<Supplier<CompletableFuture<Void>>> handOvers = new ArrayList<>();
-        for (RunningNode<?> node : groups.all()) {
-            ApplyWaits.Wait wait = waits.of(node.applyLoop);
-            node.loop.handle(new GroupEvent.ApplyChecked(wait, groups.count() > 1));
+        List<Consumer<GroupEvent>> handOvers = new ArrayList<>();
+        List<Watched> all = groups.all();
+        for (Watched node : all) {
+            ApplyWaits.Wait wait = waits.of(node.applyLoop());
+            node.atOnce().accept(new GroupEvent.ApplyChecked(wait, all.size() > 1));
             ApplyState state = node.group().status().apply();
             if (!state.works()) {
                 stalled.add(node.group().id());
             }
             if (isHandOverDue(diskChecks)
                     || (state.mustNotLead() && isHandOverDue(wait.checks()))) {
-                handOvers.add(node::stepDown);
+                handOvers.add(node.atOnce());
             }
         }
         boolean areAllBlocked = waits.poolChecks() >= ApplyHealth.STALL_CHECKS;

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.checks;
 
 import static io.jangada.raft.internal.Sequences.lastOf;
 
@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param batch the commands for which the state machine has thrown; null after another failure
  */
-record FailureLog(Group group, StateMachine<?> machine, @Nullable CommandBatch batch) {
+public record FailureLog(Group group, StateMachine<?> machine, @Nullable CommandBatch batch) {
 
     private static final Logger LOGGER = Loggers.named("RaftNode");
 
     /** A failed log stops all groups, and needs few lines. A failed entry always has its line: the operator needs its index. */
-    void log(Throwable failure) {
+    public void log(Throwable failure) {
         Level level = batch == null
                 ? group.level(Level.ERROR, "group stopped by " + failure.getClass().getName())
                 : Level.ERROR;
@@ -37,7 +37,7 @@ record FailureLog(Group group, StateMachine<?> machine, @Nullable CommandBatch b
     }
 
     /** The fields that name the failed entry, each after a space. */
-    String entries() {
+    public String entries() {
         if (batch == null) {
             return "";
         }

@@ -1,10 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.leadership;
 
 import io.jangada.raftnode.AskResult;
-import io.jangada.raftnode.leadership.HandOver;
-import io.jangada.raftnode.leadership.LeaderDrain;
+import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.Groups;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,27 +21,37 @@ import java.util.concurrent.CompletableFuture;
  * <p>The host stays until it no longer leads, then until its connected followers respond, and then for one more round trip. Thread-safe:
  * no mutable state.
  */
-final class LateProposals {
-    private final OpenHost host;
+public final class LateProposals {
+    /** A group, with its hand-over. */
+    public record Leaving(Group group, HandOver handOver) {}
+
+    private final Groups<Leaving> groups;
+    private final Questions questions;
+    private final EventLoop nodeLoop;
+    private final Clock clock;
     private final Runnable stop;
     private final long deadlineNanos;
 
     /** For a host that begins to close now. */
-    LateProposals(OpenHost host, Runnable stop) {
-        this.host = host;
+    public LateProposals(Groups<Leaving> groups, Questions questions, EventLoop nodeLoop, Clock clock,
+            Runnable stop) {
+        this.groups = groups;
+        this.questions = questions;
+        this.nodeLoop = nodeLoop;
+        this.clock = clock;
         this.stop = stop;
-        deadlineNanos = host.clock.nanos() + LeaderDrain.HOST_NANOS_MAX;
+        deadlineNanos = clock.nanos() + LeaderDrain.HOST_NANOS_MAX;
     }
 
     /** Stops the host when no more proposals are likely to come, or the time is up. */
-    void await() {
-        List<RunningNode<?>> expecting = host.groups.all().stream()
-                .filter(node -> node.leadership.handOver().expectsProposals()).toList();
+    public void await() {
+        List<Leaving> expecting = groups.stream()
+                .filter(node -> node.handOver().expectsProposals()).toList();
         if (expecting.isEmpty()) {
             stop.run();
         } else if (!hasTime()) {
             afterRoundTrip(stop);
-        } else if (expecting.stream().anyMatch(node -> node.group.leads())) {
+        } else if (expecting.stream().anyMatch(node -> node.group().leads())) {
             afterRoundTrip(this::await);
         } else {
             var answers = ping(expecting);
@@ -48,14 +61,14 @@ final class LateProposals {
     }
 
     /* Only the response's arrival matters. Released hosts answer this request too, and it changes nothing. */
-    private Collection<CompletableFuture<AskResult>> ping(List<RunningNode<?>> nodes) {
+    private Collection<CompletableFuture<AskResult>> ping(List<Leaving> nodes) {
         Map<Long, CompletableFuture<AskResult>> answers = new TreeMap<>();
-        for (RunningNode<?> node : nodes) {
-            for (long member : node.group.members()) {
-                if (member != node.group.memberId()) {
+        for (Leaving node : nodes) {
+            for (long member : node.group().members()) {
+                if (member != node.group().memberId()) {
                     var unusedAnswer = answers.computeIfAbsent(member,
-                            peer -> host.questions.ask(peer,
-                                    number -> new PeerMessage.LogEndWanted(number, node.group.id()),
+                            peer -> questions.ask(peer,
+                                    number -> new PeerMessage.LogEndWanted(number, node.group().id()),
                                     HandOver.ROUND_TRIP_MAX));
                 }
             }
@@ -72,10 +85,10 @@ final class LateProposals {
     }
 
     private boolean hasTime() {
-        return deadlineNanos - host.clock.nanos() >= HandOver.ROUND_TRIP_MAX.toNanos();
+        return deadlineNanos - clock.nanos() >= HandOver.ROUND_TRIP_MAX.toNanos();
     }
 
     private void afterRoundTrip(Runnable step) {
-        host.nodeLoop.schedule(step, HandOver.ROUND_TRIP_MAX.toNanos());
+        nodeLoop.schedule(step, HandOver.ROUND_TRIP_MAX.toNanos());
     }
 }
