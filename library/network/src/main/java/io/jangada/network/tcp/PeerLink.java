@@ -5,11 +5,8 @@ import io.jangada.network.HostPort;
 import io.jangada.network.NetworkListener;
 import io.jangada.network.PeerAddress;
 import io.jangada.network.PeerStats;
-import io.jangada.network.codec.MessageCodec;
-import io.jangada.network.tcp.PeerQueue.Queued;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.net.SocketAddress;
@@ -17,12 +14,8 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,23 +29,13 @@ import org.jspecify.annotations.Nullable;
  * while both connections are: otherwise a leader could stay in office without replicating. A peer
  * of an earlier release gets everything on one connection.
  *
- * <p>During an attempt to connect, messages wait in the queue. If the attempt fails, they are
- * dropped, and so are all messages during the pause before the next attempt. So no old messages are
- * sent after an outage. One task at a time drains the queue. The sender that starts this task sets
- * {@code draining}. The task clears it before it checks the queue again, so that it misses no
- * message. The flag stays set while an attempt to connect runs.
+ * <p>This class keeps the connections open, and {@link LinkWriter} writes the messages to them.
  */
 final class PeerLink {
-    private static final System.Logger LOG = System.getLogger(PeerLink.class.getName());
-    /** Frames are collected in buffers of this size. A larger frame gets its own buffer. */
-    private static final int BATCH_BYTES = 64 << 10;
-    /** After this number of messages, the event loop serves its other connections. */
-    private static final int BATCH_MESSAGES = 1024;
     private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final long id;
     private final EventLoop loop;
-    private final Executor blocking;
     private final Dialer dialer;
     private final TcpLimits limits;
     private final NetworkListener listener;
@@ -60,12 +43,9 @@ final class PeerLink {
     private final BooleanSupplier isHeard;
     private final InstantSource clock;
     private final Backoff backoff;
-    private final PeerQueue queue;
+    private final LinkWriter writer;
     private final LinkLog log;
     private final PeerCounters counters = new PeerCounters();
-    private final AtomicBoolean draining = new AtomicBoolean();
-    /** The groups that were notified that the peer is unreachable. */
-    private final Set<Long> told = ConcurrentHashMap.newKeySet();
     /** New addresses for the event loop. Any thread sets them, and the loop takes them. */
     private final AtomicReference<@Nullable PeerAddress> replacing = new AtomicReference<>();
 
@@ -93,13 +73,9 @@ final class PeerLink {
      * peer of an earlier release.
      */
     private @Nullable Connection entries;
-    /** The messages that another thread compresses. Later entries wait for them. */
-    private @Nullable DeflatedBatch deflating;
     private @Nullable Future<?> retry;
     private boolean closed;
 
-    /** Whether messages may be queued. Written by the event loop, read by senders. */
-    private volatile boolean accepting = true;
     /** Written by the event loop, read by any thread. */
     private volatile PeerStats.Connection status = new PeerStats.Connection(Optional.empty(), 0,
             "");
@@ -115,14 +91,13 @@ final class PeerLink {
         this.id = address.id();
         this.address = address;
         this.loop = loop;
-        this.blocking = blocking;
         this.dialer = dialer;
         this.limits = limits;
         this.listener = listener;
         this.isHeard = isHeard;
         this.backoff = backoff;
         this.clock = clock;
-        this.queue = new PeerQueue(limits);
+        this.writer = new LinkWriter(id, loop, blocking, limits, listener, counters, this::drain);
         this.log = new LinkLog(id, clock);
     }
 
@@ -133,7 +108,7 @@ final class PeerLink {
     PeerStats stats() {
         return new PeerStats(id, status, counters.sent.traffic(), counters.dropped.traffic(),
                 counters.received.traffic(), counters.refused.traffic(),
-                new PeerStats.Traffic(queue.messages(), queue.bytes()),
+                writer.queued(),
                 counters.pings.roundTrips());
     }
 
@@ -146,20 +121,12 @@ final class PeerLink {
     }
 
     boolean isCongested() {
-        return queue.isCongested();
+        return writer.isCongested();
     }
 
     /** Queues {@code message} or drops it. */
     void send(long group, Message message) {
-        long bytes = MessageCodec.encodedBytes(message);
-        if (!accepting || isTooLarge(bytes)
-                || !queue.offer(new Queued(group, message, bytes))) {
-            drop(group, message, bytes);
-            return;
-        }
-        if (!draining.get() && draining.compareAndSet(false, true)) {
-            loop.execute(this::drain);
-        }
+        writer.send(group, message);
     }
 
     /** Sends {@code note}. Drops it if there is no connection or the peer does not read. */
@@ -203,7 +170,7 @@ final class PeerLink {
     Future<?> close() {
         return loop.submit(() -> {
             closed = true;
-            accepting = false;
+            writer.close();
             giveUpAttempt();
             cancelRetry();
             Connection current = connection;
@@ -212,33 +179,8 @@ final class PeerLink {
                 current.close("closed by this member");
                 forEntries.close("closed by this member");
             }
-            discard();
+            writer.discard();
         });
-    }
-
-    private boolean isTooLarge(long bytes) {
-        if (bytes <= limits.frameBytesMax() - Frame.HEAD_BYTES) {
-            return false;
-        }
-        if (told.isEmpty()) {
-            LOG.log(System.Logger.Level.ERROR,
-                    () -> "dropped a message that exceeds the frame limit of "
-                            + limits.frameBytesMax() + " bytes (TcpLimits.frameBytesMax) bytes="
-                            + bytes + " peer=" + Long.toHexString(id));
-        }
-        return true;
-    }
-
-    private void drop(long group, Message message, long bytes) {
-        counters.dropped.count(bytes);
-        listener.dropped(group, message);
-        if (told.add(group)) {
-            loop.execute(() -> {
-                if (!closed) {
-                    listener.unreachable(group, id);
-                }
-            });
-        }
     }
 
     private void dial() {
@@ -246,7 +188,7 @@ final class PeerLink {
         if (closed || attempt != null || connection != null) {
             return;
         }
-        accepting = true;
+        writer.accept(true);
         HostPort next = address.addresses().get(nextAddress % address.addresses().size());
         triedAddresses++;
         dialed = next;
@@ -341,7 +283,7 @@ final class PeerLink {
             backoff.reset();
             status = new PeerStats.Connection(Optional.of(clock.instant()),
                     status.connects() + 1, status.lastFailure());
-            told.clear();
+            writer.forgetUnreachable();
             log.connected(established.remote());
             // Notes that the listener sends in this call leave first.
             isAnnounced = false;
@@ -407,7 +349,7 @@ final class PeerLink {
     }
 
     private void disconnected(String reason) {
-        accepting = false;
+        writer.accept(false);
         Connection forMessages = connection;
         Connection forEntries = entries;
         connection = null;
@@ -418,7 +360,7 @@ final class PeerLink {
             forEntries.close(reason);
         }
         status = new PeerStats.Connection(Optional.<Instant>empty(), status.connects(), reason);
-        discard();
+        writer.discard();
         if (closed) {
             return;
         }
@@ -437,95 +379,9 @@ final class PeerLink {
             if (!isAnnounced) {
                 return; // A drain follows the announcement.
             }
-            draining.set(false);
-            write(current, StreamKind.MESSAGES);
-            write(forEntries, StreamKind.ENTRIES);
-            goOn(current, forEntries);
+            writer.write(current, forEntries);
         } else if (attempt == null) {
-            discard();
-        }
-    }
-
-    private void discard() {
-        draining.set(false);
-        DeflatedBatch unsent = deflating;
-        deflating = null;
-        if (unsent != null) {
-            unsent.messages().forEach(one -> drop(one.group(), one.message(), one.bytes()));
-        }
-        for (Queued queued = queue.poll(); queued != null; queued = queue.poll()) {
-            drop(queued.group(), queued.message(), queued.bytes());
-        }
-    }
-
-    private void write(Connection current, StreamKind stream) {
-        if (!canWrite(current, stream)) {
-            return;
-        }
-        if (stream == StreamKind.ENTRIES && current.compression() == Compression.DEFLATE) {
-            deflate(current);
-            return;
-        }
-        ByteBuf batch = null;
-        for (int i = 0; i < BATCH_MESSAGES && current.isWritable(); i++) {
-            Queued next = queue.poll(stream);
-            if (next == null) {
-                break;
-            }
-            int frameBytes = Frame.OVERHEAD_BYTES + (int) next.bytes();
-            if (batch == null || batch.writableBytes() < frameBytes) {
-                if (batch != null) {
-                    current.write(batch);
-                }
-                batch = buffer(current, frameBytes);
-            }
-            Frame.append(batch, next.group(), next.message(), (int) next.bytes());
-            counters.sent.count(frameBytes);
-        }
-        if (batch != null) {
-            current.write(batch);
-        }
-        current.flush();
-    }
-
-    private void deflate(Connection current) {
-        DeflatedBatch batch = new DeflatedBatch(queue);
-        deflating = batch;
-        CompletableFuture<?> unusedEnd = CompletableFuture.runAsync(batch::deflate, blocking)
-                .thenRunAsync(() -> {
-                    if (deflating == batch) {
-                        deflating = null;
-                        batch.sendOver(current, counters);
-                        drain();
-                    }
-                }, loop).exceptionally(failure -> {
-                    current.close("messages cannot be compressed: " + failure.getCause());
-                    return null;
-                });
-    }
-
-    private boolean canWrite(Connection current, StreamKind stream) {
-        return !queue.isEmpty(stream) && current.isWritable()
-                && (stream != StreamKind.ENTRIES || deflating == null);
-    }
-
-    private ByteBuf buffer(Connection current, int frameBytes) {
-        long waiting = queue.bytes() + (long) queue.messages() * Frame.OVERHEAD_BYTES;
-        int bytes = (int) Math.max(frameBytes, Math.min(BATCH_BYTES, frameBytes + waiting));
-        return current.allocator().directBuffer(bytes, bytes);
-    }
-
-    private void goOn(Connection current, Connection forEntries) {
-        if (queue.isEmpty()) {
-            if (!told.isEmpty()) {
-                told.clear();
-            }
-            return;
-        }
-        // If the connection is full, writable() continues later.
-        if ((canWrite(current, StreamKind.MESSAGES) || canWrite(forEntries, StreamKind.ENTRIES))
-                && draining.compareAndSet(false, true)) {
-            loop.execute(this::drain);
+            writer.discard();
         }
     }
 
