@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +36,8 @@ public final class MvccStore implements AutoCloseable {
     private final AbsentKeys absent;
     private final long rangeCacheBytes;
     private final CompactedHistory compacted = new CompactedHistory();
+    private final BackgroundCounts counting = new BackgroundCounts(this::view, this::keyCounts,
+            this::surveyed, this::correctBytes);
     /** Imported history may have gaps before this revision, which only a compaction hides from watchers. */
     private long gaplessRevision = NEVER_COMPACTED;
     private @Nullable CommitListener listener;
@@ -48,27 +49,10 @@ public final class MvccStore implements AutoCloseable {
      */
     private @Nullable Published batchBase;
     private boolean closed;
-    /**
-     * The executors for key surveys; null before {@link #countKeys}, and after a survey found
-     * unreadable rows.
-     */
-    private @Nullable Counting counting;
-    /** The survey in progress, or null. */
-    private @Nullable KeySurvey survey;
-    /** The executors for the census; null before {@link #countBytes}. */
-    private @Nullable Counting countingBytes;
-    /**
-     * The census in progress, or null. Written by the apply loop; read by the thread that closes
-     * the store.
-     */
-    private volatile @Nullable Census census;
     /** The apply loop replaces this after a restore or an import; any thread reads it. */
     private volatile LiveBytes live;
     /** Written by the apply loop after each batch; read by any thread. */
     private volatile Published published;
-
-    /** The threads that count keys or bytes. */
-    private record Counting(Executor background, Executor applyLoop) {}
 
     private MvccStore(Backend backend, BackendSnapshot snapshot, long cacheBytesMax) {
         this.backend = backend;
@@ -270,13 +254,7 @@ public final class MvccStore implements AutoCloseable {
                 : published.ranges();
         ranges.written(pending, after.revision());
         publish(after, after.counts(), ranges);
-        if (survey != null) {
-            survey.follow(changes);
-        }
-        surveyIfWanted();
-        if (counting != null) {
-            absent.maybeScan(after.counts(), this::view, counting.background);
-        }
+        counting.written(changes, absent);
         if (listener != null && isImport) {
             listener.restored(after.revision());
         } else if (listener != null) {
@@ -353,44 +331,16 @@ public final class MvccStore implements AutoCloseable {
      * @param applyLoop runs the tasks that apply the results; they must run on the apply loop
      */
     public void countKeys(Executor background, Executor applyLoop) {
-        counting = new Counting(background, applyLoop);
-        surveyIfWanted();
+        counting.countKeys(background, applyLoop);
     }
 
-    private void surveyIfWanted() {
-        Counting by = counting;
-        KeyCounts counts = published.reads().counts();
-        if (by == null || survey != null || !counts.wantsSurvey()) {
-            return;
-        }
-        KeySurvey next = new KeySurvey(view(), counts);
-        survey = next;
-        try {
-            by.background.execute(() -> {
-                next.run();
-                by.applyLoop.execute(() -> ended(next));
-            });
-        } catch (RejectedExecutionException stopping) {
-            next.close();
-        }
+    private KeyCounts keyCounts() {
+        return published.reads().counts();
     }
 
-    private void ended(KeySurvey by) {
-        // The store is closed, or its state was replaced during the survey.
-        if (closed || survey != by) {
-            return;
-        }
+    private void surveyed(KeySurvey by) {
         checkNoBatch();
-        survey = null;
-        if (by.hasFailed()) {
-            // No need to report this: the backend's owner learns of unreadable rows anyway, as does
-            // any reader of them.
-            counting = null;
-            return;
-        }
-        Reads latest = published.reads();
-        publish(latest, by.result(latest.counts()));
-        surveyIfWanted();
+        publish(published.reads(), by.result(keyCounts()));
     }
 
     /**
@@ -403,41 +353,11 @@ public final class MvccStore implements AutoCloseable {
      * @param applyLoop runs the task that applies the result; it must run on the apply loop
      */
     public void countBytes(Executor background, Executor applyLoop) {
-        countingBytes = new Counting(background, applyLoop);
-        beginCensus();
+        counting.countBytes(background, applyLoop, live);
     }
 
-    private void beginCensus() {
-        cancelCensus();
-        Counting by = countingBytes;
-        if (by == null) {
-            return;
-        }
-        ReadView base = view();
-        Census next = new Census(base, live);
-        census = next;
-        try {
-            by.background.execute(() -> next.run()
-                    .ifPresent(error -> by.applyLoop.execute(() -> ended(next, error))));
-        } catch (RejectedExecutionException stopping) {
-            base.close();
-        }
-    }
-
-    private void cancelCensus() {
-        Census running = census;
-        census = null;
-        if (running != null) {
-            running.cancel();
-        }
-    }
-
-    private void ended(Census by, Usage error) {
-        if (census != by) { // The store is closed, or its state was replaced during the census.
-            return;
-        }
+    private void correctBytes(Usage error) {
         checkNoBatch();
-        census = null;
         if (live.isCounted() && error.equals(Usage.NONE)) {
             return;
         }
@@ -455,7 +375,7 @@ public final class MvccStore implements AutoCloseable {
 
     /** The number of keys; empty until they are {@linkplain #countKeys counted}. Any thread. */
     public OptionalLong keys() {
-        return published.reads().counts().total();
+        return keyCounts().total();
     }
 
     /**
@@ -554,9 +474,7 @@ public final class MvccStore implements AutoCloseable {
         live = storedLiveBytes(backend, published.reads());
         compactor = new Compactor(backend, cache, live, published.reads());
         storedCounts = new StoredCounts();
-        survey = null;
-        surveyIfWanted();
-        beginCensus();
+        counting.replaced(live);
         if (listener != null) {
             listener.restored(revision());
         }
@@ -598,7 +516,7 @@ public final class MvccStore implements AutoCloseable {
         if (!closed) {
             closed = true;
             absent.clear();
-            cancelCensus();
+            counting.close();
             compacted.close();
             published.release();
             backend.close();
