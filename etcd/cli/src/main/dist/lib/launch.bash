@@ -35,7 +35,7 @@ if [ "$*" = "server --version" ]; then
   options=(-XX:-UsePerfData "${output_options[@]}")
   size_for_command
   printf -v libraries '%s:' "$home"/lib/jangada-cli-*.jar "$home/lib/*"
-  run io.jangada.cli.VersionLines
+  run io.jangada.cli.internal.server.VersionLines
 fi
 
 command=${1:-}

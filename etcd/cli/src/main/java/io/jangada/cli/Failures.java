@@ -2,12 +2,9 @@
 package io.jangada.cli;
 
 import io.jangada.cli.command.MigrateCommand;
+import io.jangada.cli.internal.server.VersionLines;
 import io.jangada.cli.print.StandardError;
-import io.jangada.remote.internal.output.CommandFailure;
 import io.jangada.remote.internal.output.GoText;
-import io.jangada.server.internal.text.FileErrors;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Set;
 import picocli.CommandLine.IExitCodeExceptionMapper;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,25 +25,7 @@ final class Failures {
 
     /** Reports that a command failed while it ran; returns the exit code. */
     static int report(Exception failure, CommandSpec command) {
-        return report(failure, prefix(command));
-    }
-
-    /** The same, with {@code prefix} before the message. */
-    static int report(Exception failure, String prefix) {
-        if (failure instanceof CommandFailure known) {
-            if (!known.text().isEmpty()) {
-                StandardError.say(prefix + known.text());
-            }
-            known.details().forEach(StandardError::say);
-            return known.exitCode();
-        }
-        Throwable told = failure instanceof UncheckedIOException && failure.getCause() != null
-                ? failure.getCause()
-                : failure;
-        StandardError.say(prefix + (told instanceof IOException || told.getMessage() == null
-                ? FileErrors.message(told)
-                : told.getMessage()));
-        return FAILED;
+        return StandardError.report(failure, prefix(command));
     }
 
     /** Reports invalid arguments; returns the exit code. */

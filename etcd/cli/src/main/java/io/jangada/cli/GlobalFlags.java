@@ -90,7 +90,7 @@ final class GlobalFlags {
         }
         boolean isIncomplete = !command.getSubcommands().isEmpty() && !rest.isEmpty();
         boolean isEtcdctls = Etcdctl.has(command.getCommandSpec())
-                || command.getCommand() instanceof VersionCommand;
+                || command.getCommandName().equals("version");
         return !isIncomplete && !isEtcdctls;
     }
 

@@ -1,7 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import io.jangada.cli.internal.server.DoctorServerCommand;
+import io.jangada.cli.internal.server.ServerCommand;
 import io.jangada.cli.log.Logging;
+import io.jangada.cli.print.StandardError;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +38,8 @@ public final class Main {
             return ServerCommand.execute(List.of(args).subList(1, args.length));
         }
         if (args.length > 1 && args[0].equals("doctor") && args[1].equals("server")) {
-            return DoctorServerCommand.execute(List.of(args).subList(2, args.length));
+            return DoctorServerCommand.execute(List.of(args).subList(2, args.length),
+                    () -> run(new String[]{"doctor", "--help"}));
         }
         if (args.length > 0 && args[0].equals("train")) {
             // Tool loads all commands. The training would record them, and each member would load them at each start.
@@ -59,7 +63,7 @@ public final class Main {
         try {
             return etcdctls.call();
         } catch (Exception failure) {
-            return Failures.report(failure, Failures.ETCDCTL_PREFIX);
+            return StandardError.report(failure, Failures.ETCDCTL_PREFIX);
         }
     }
 

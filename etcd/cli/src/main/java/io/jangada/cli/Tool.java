@@ -33,6 +33,7 @@ import io.jangada.cli.command.WatchCommand;
 import io.jangada.cli.internal.backup.BackupCommand;
 import io.jangada.cli.internal.chart.RolloutCommand;
 import io.jangada.cli.internal.groups.GroupsCommand;
+import io.jangada.cli.internal.server.ServerCommand;
 import io.jangada.cli.internal.space.DuCommand;
 import io.jangada.cli.internal.undo.UndoCommand;
 import java.util.Arrays;

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import io.jangada.cli.internal.server.OldGeneration;
+import io.jangada.cli.internal.server.ServerCommand;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.lifecycle.internal.ports.LoopbackKeys;
 import java.io.IOException;

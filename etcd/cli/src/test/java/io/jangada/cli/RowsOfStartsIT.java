@@ -4,6 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.cli.internal.server.DoctorServerCommand;
 import io.jangada.mvcc.ApplyBatch;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.rocksdb.RocksBackend;
@@ -67,7 +68,7 @@ class RowsOfStartsIT {
     void directoryInUse(Scene scene) throws Exception {
         Host first = scene.host("m1").serve();
         Host second = scene.host("m1", "--data-dir=" + first.path(""));
-        String report = Program.capture(() -> DoctorServerCommand.execute(second.flags())).output();
+        String report = Program.capture(() -> DoctorServerCommand.execute(second.flags(), () -> 0)).output();
 
         scene.shows(second.refusal());
 

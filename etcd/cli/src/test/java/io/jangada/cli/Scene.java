@@ -4,6 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.cli.internal.server.DoctorServerCommand;
 import io.jangada.cli.log.Logging;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -192,7 +193,7 @@ final class Scene {
     /** Runs {@code doctor server} for {@code host}, and asserts that it changes no file. */
     Program.Result doctorServer(Host host) throws IOException {
         Map<Path, String> before = host.files();
-        Program.Result report = Program.capture(() -> DoctorServerCommand.execute(host.flags()));
+        Program.Result report = Program.capture(() -> DoctorServerCommand.execute(host.flags(), () -> 0));
         assertThat(host.files()).isEqualTo(before);
         return report;
     }

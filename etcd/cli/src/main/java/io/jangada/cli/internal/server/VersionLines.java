@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.server;
 
 import io.jangada.server.config.Versions;
 import java.io.IOException;
@@ -18,7 +18,7 @@ public final class VersionLines {
         print();
     }
 
-    static void print() {
+    public static void print() {
         System.out.println("etcd Version: " + Versions.ETCD);
         System.out.println("Jangada Version: " + jangadaVersion());
         System.out.println("Java Version: " + Runtime.version());
@@ -27,7 +27,7 @@ public final class VersionLines {
         System.out.println("Git SHA: " + commit());
     }
 
-    static String jangadaVersion() {
+    public static String jangadaVersion() {
         String version = VersionLines.class.getPackage().getImplementationVersion();
         return version == null ? "unreleased" : version;
     }
@@ -35,7 +35,7 @@ public final class VersionLines {
     /* The build writes the file if the sources are a git checkout. */
     private static String commit() {
         Properties git = new Properties();
-        try (InputStream file = VersionLines.class.getResourceAsStream("git.properties")) {
+        try (InputStream file = VersionLines.class.getResourceAsStream("/io/jangada/cli/git.properties")) {
             if (file != null) {
                 git.load(file);
             }

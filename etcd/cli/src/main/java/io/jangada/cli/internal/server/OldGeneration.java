@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.server;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -13,7 +13,7 @@ import javax.management.NotificationEmitter;
  * SerialHeap::is_young_gc_safe). So garbage would fill the heap up to its limit, however little the member needs. Large values do that
  * within seconds. The JVM's notification thread runs the collections that this class asks for.
  */
-final class OldGeneration {
+public final class OldGeneration {
     /** The threshold with which the JVM reports nothing any more. */
     static final long NEVER = 0;
     /** The serial collector's name for it. Other collectors size their heap by themselves. */
@@ -30,7 +30,7 @@ final class OldGeneration {
     private OldGeneration() {}
 
     /** From now on, collects the old generation whenever it has doubled. Call it once in a process. */
-    static void collectWhenDoubled() {
+    public static void collectWhenDoubled() {
         if (Runtime.getRuntime().maxMemory() > HEAP_BYTES_MAX) {
             return;
         }

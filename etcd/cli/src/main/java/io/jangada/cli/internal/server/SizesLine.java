@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.server;
 
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.config.ServerConfig;
@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs the sizes that follow from the machine. The scripts in bin tell their part in properties, which is cheaper than asking the JVM. */
 final class SizesLine {
-    private static final Logger LOGGER = LoggerFactory.getLogger(SizesLine.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger("io.jangada.cli.SizesLine");
 
     private SizesLine() {}
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.server;
 
 import io.jangada.cli.internal.chart.PodStart;
 import io.jangada.cli.log.Logging;
@@ -42,8 +42,8 @@ import picocli.CommandLine.Unmatched;
 
 /** Runs one member until it is asked to stop. It has etcd's flags, in Go's syntax. Exit code 2 means that they are malformed. */
 @Command(name = "server", description = "Run a cluster member. Accepts etcd's flags.")
-final class ServerCommand implements Callable<Integer> {
-    private static final Logger LOGGER = LoggerFactory.getLogger(ServerCommand.class);
+public final class ServerCommand implements Callable<Integer> {
+    private static final Logger LOGGER = LoggerFactory.getLogger("io.jangada.cli.ServerCommand");
     private static final int FAILED = 1;
     private static final int BAD_SYNTAX = 2;
     /** How long a member that has failed waits for the log's outputs, and then for standard error. */
@@ -67,7 +67,7 @@ final class ServerCommand implements Callable<Integer> {
      * Runs the command without picocli, the parser of the other commands: loading picocli would take a tenth of the start. Returns the exit
      * code.
      */
-    static int execute(List<String> arguments) {
+    public static int execute(List<String> arguments) {
         ServerCommand command = new ServerCommand();
         command.arguments = arguments;
         try {
@@ -81,13 +81,13 @@ final class ServerCommand implements Callable<Integer> {
     private static int report(Exception failure) {
         Logging.flush(LAST_WORDS_MAX);
         return CompletableFuture
-                .supplyAsync(() -> Failures.report(failure, "jangada: "),
+                .supplyAsync(() -> StandardError.report(failure, "jangada: "),
                         Thread.ofPlatform().daemon().name("last-words")::start)
                 .completeOnTimeout(FAILED, LAST_WORDS_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
     /** Starts a member as the command does, so that a training records the same classes. The caller closes the member. */
-    static EtcdServer startForTraining(List<String> arguments)
+    public static EtcdServer startForTraining(List<String> arguments)
             throws FlagSyntaxException, ConfigException, StartException {
         ServerCommand command = new ServerCommand();
         command.start(FlagValues.of(FlagArguments.parse(arguments), Map.of()), Map.of());
@@ -109,7 +109,8 @@ final class ServerCommand implements Callable<Integer> {
             return 0;
         }
         if (parsed.values().getOrDefault("version", "false").equals("true")) {
-            return new VersionCommand().call();
+            VersionLines.print();
+            return 0;
         }
         try {
             return run(FlagValues.of(parsed, System.getenv()));

@@ -1,8 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.cli.Program;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.nio.file.Path;
