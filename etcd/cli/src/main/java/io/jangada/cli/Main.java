@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import io.jangada.cli.internal.server.DoctorServerCommand;
 import io.jangada.cli.internal.server.ServerCommand;
+import io.jangada.cli.internal.train.TrainCommand;
 import io.jangada.cli.log.Logging;
 import io.jangada.cli.print.StandardError;
 import java.util.Arrays;

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Runs the most frequent client commands in this process, so that the JVM can record the classes that they load. Only {@link TrainCommand}
+ * Runs the most frequent client commands in this process, so that the JVM can record the classes that they load. Only {@code TrainCommand}
  * runs it, and passes the members' addresses in the environment. Afterwards it runs {@link TrainProbe} and
  * {@link io.jangada.cli.client.QuickHealth}, each in a process of its own.
  */

@@ -9,6 +9,7 @@ import io.jangada.api.etcd.HashKVResponse;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.mvcc.KeyValue;
+import io.jangada.cli.demo.DemoMember;
 import io.jangada.harness.FreePorts;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.Polling;

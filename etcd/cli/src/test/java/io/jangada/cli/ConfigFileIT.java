@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.cli.demo.DemoMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

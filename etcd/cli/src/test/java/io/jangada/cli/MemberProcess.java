@@ -9,6 +9,7 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
+import io.jangada.cli.demo.DemoMember;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.MemberUrls;
 import java.io.IOException;

@@ -4,6 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.cli.demo.DemoMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.jangada.cli.demo.DemoPorts;
 import io.jangada.harness.LoggedProcess;
 import java.io.IOException;
 import java.net.URI;

@@ -12,6 +12,7 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MemberAddRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
+import io.jangada.cli.demo.DemoMember;
 import io.jangada.harness.Polling;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.train;
 
+import io.jangada.cli.demo.DemoMember;
+import io.jangada.cli.demo.DemoPorts;
 import io.jangada.cli.internal.server.OldGeneration;
 import io.jangada.cli.internal.server.ServerCommand;
 import io.jangada.server.EtcdServer;
@@ -20,10 +22,10 @@ import picocli.CommandLine.Option;
 
 /**
  * Runs members in this process, so that the JVM can record the classes that they load and the methods that they use most. Their clients
- * run in other processes, {@link TrainLoad} and {@link TrainClientCommand}: each start of a member loads all recorded classes.
+ * run in other processes, {@link TrainLoad} and {@code TrainClientCommand}: each start of a member loads all recorded classes.
  */
 @Command(name = "train", hidden = true, description = "Creates the AOT caches, which speed up later starts.")
-final class TrainCommand implements Callable<Integer> {
+public final class TrainCommand implements Callable<Integer> {
     /** A number, not a time: so the recorded methods hardly depend on the speed of the building machine. */
     @Option(names = "--puts", defaultValue = "15000", description = "The number of puts in the training load.")
     private int puts;
@@ -98,7 +100,7 @@ final class TrainCommand implements Callable<Integer> {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED", "-cp",
-                System.getProperty("java.class.path"), "io.jangada.cli.TrainLoad",
+                System.getProperty("java.class.path"), "io.jangada.cli.internal.train.TrainLoad",
                 String.join(",", endpoints), String.join(",", tlsEndpoints), keyFolder.toString(),
                 Integer.toString(puts)));
     }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.demo;
 
-import io.jangada.cli.demo.Demo;
-import io.jangada.cli.demo.MemberSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +12,7 @@ import picocli.CommandLine.Option;
 
 /** {@code jangada demo}: chooses the ports and flags of three members, and runs the {@link Demo} with them. */
 @Command(name = "demo", description = "Run a local three-member cluster with the web console.", mixinStandardHelpOptions = true)
-final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--data-dir", paramLabel = "DIR", defaultValue = "jangada-demo", description = "Directory for the members' data and logs (default: ${DEFAULT-VALUE}).")
     private Path folder = Path.of("jangada-demo");
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.train;
 
 import io.jangada.cli.bench.Bench;
 import io.jangada.cli.bench.Keys;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Tier2ProfileDelayFactor). And if a request takes a branch that the profile lacks, the JVM compiles the method again.
  */
 final class TrainLoad {
-    private static final Logger LOGGER = LoggerFactory.getLogger(TrainLoad.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger("io.jangada.cli.TrainLoad");
     /** Ends the load on a slow machine. */
     private static final int ROUNDS_MAX = 4;
     /** The calls of one kind in a round, where a single client makes them. */

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.demo;
 
 import java.io.IOException;
 import java.io.Reader;
@@ -18,7 +18,7 @@ import java.util.Properties;
  * The ports of the demo: etcd's default ports if they are free, otherwise any. They are stored next to the data, since a member's address
  * is a part of the membership.
  */
-final class DemoPorts {
+public final class DemoPorts {
     static final String FILE = "demo.properties";
     private static final int[] PREFERRED_CLIENT_PORTS = {2379, 22379, 32379};
 
@@ -36,7 +36,7 @@ final class DemoPorts {
     }
 
     /** Free ports that are not etcd's defaults: for members that no other client should find by accident. */
-    static List<DemoMember.Address> any() throws IOException {
+    public static List<DemoMember.Address> any() throws IOException {
         var addresses = new ArrayList<DemoMember.Address>();
         try (var ports = new FreePorts()) {
             for (int i = 1; i <= PREFERRED_CLIENT_PORTS.length; i++) {

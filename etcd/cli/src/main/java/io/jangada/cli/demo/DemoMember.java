@@ -1,11 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.demo;
 
 import java.nio.file.Path;
 import java.util.List;
 
 /** The ports and flags of a member of a cluster on this machine. */
-final class DemoMember {
+public final class DemoMember {
     /**
      * The ports of a member on loopback.
      *
@@ -13,8 +13,8 @@ final class DemoMember {
      * @param clientPort for clients
      * @param peerPort for the other members
      */
-    record Address(String name, int clientPort, int peerPort) {
-        String clientEndpoint() {
+    public record Address(String name, int clientPort, int peerPort) {
+        public String clientEndpoint() {
             return "127.0.0.1:" + clientPort;
         }
 
@@ -26,7 +26,7 @@ final class DemoMember {
     private DemoMember() {}
 
     /** The flags of the member's server. */
-    static List<String> flags(Path folder, Address address, List<Address> all) {
+    public static List<String> flags(Path folder, Address address, List<Address> all) {
         return flags(folder, address, address.peerPort(), all);
     }
 
