@@ -2,6 +2,7 @@
 package io.jangada.cli;
 
 import io.jangada.cli.command.MigrateCommand;
+import io.jangada.cli.internal.arguments.Etcdctl;
 import io.jangada.cli.internal.server.VersionLines;
 import io.jangada.cli.print.StandardError;
 import io.jangada.remote.internal.output.GoText;

@@ -1,6 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import io.jangada.cli.internal.arguments.EnvironmentDefaults;
+import io.jangada.cli.internal.arguments.Etcdctl;
+import io.jangada.cli.internal.arguments.GlobalFlags;
+import io.jangada.cli.internal.arguments.GoFlags;
+import io.jangada.cli.internal.arguments.PlainCall;
+import io.jangada.cli.internal.arguments.RawArguments;
 import io.jangada.cli.internal.server.DoctorServerCommand;
 import io.jangada.cli.internal.server.ServerCommand;
 import io.jangada.cli.internal.train.TrainCommand;

@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.cli.internal.arguments.EnvironmentDefaults;
 import io.jangada.cli.internal.undo.UndoCommand;
 import io.jangada.harness.MemberUrls;
 import java.io.IOException;

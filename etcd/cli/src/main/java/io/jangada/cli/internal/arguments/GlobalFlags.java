@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.arguments;
 
 import io.jangada.cli.client.ClientOptions;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * Moves flags before a command's name after it, as etcdctl accepts them there. A flag that is not global takes the next word as its value,
  * unless it has one of its own.
  */
-final class GlobalFlags {
+public final class GlobalFlags {
     private static final CommandSpec FLAGS = CommandSpec.forAnnotatedObject(new ClientOptions());
     /** These commands leave a shared abbreviation to an older command, because scripts may use it. */
     private static final List<String> NEWER = List.of("backup", "du", "undo");
@@ -24,7 +24,7 @@ final class GlobalFlags {
      * The arguments, with all flags before or between the words of a command moved after these. Global flags that the command does not have
      * are left out.
      */
-    static String[] afterCommand(String[] args, CommandLine program) {
+    public static String[] afterCommand(String[] args, CommandLine program) {
         var words = new ArrayList<String>();
         var flags = new ArrayList<List<String>>();
         CommandLine command = program;
@@ -60,7 +60,7 @@ final class GlobalFlags {
      * The command of {@code group} with the name {@code word}, or the only one whose name begins with {@code word}; null if there is none.
      * A hidden command needs its full name.
      */
-    static @Nullable CommandLine subcommand(CommandLine group, String word) {
+    public static @Nullable CommandLine subcommand(CommandLine group, String word) {
         CommandLine named = group.getSubcommands().get(word);
         if (named != null || word.isEmpty()) {
             return named;

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.arguments;
 
 import com.google.protobuf.ByteString;
 import io.jangada.remote.internal.output.ByteText;
@@ -16,13 +16,13 @@ import java.util.List;
  * container, it replaces characters outside ASCII by question marks, and so a key by another key. Linux provides the original bytes. This
  * class decodes them as UTF-8, whatever the locale, and preserves other bytes ({@link ByteText}).
  */
-final class RawArguments {
+public final class RawArguments {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
     private RawArguments() {}
 
     /** The arguments that the JVM decoded as {@code args}. */
-    static String[] of(String[] args) {
+    public static String[] of(String[] args) {
         if (Arrays.stream(args).allMatch(RawArguments::isAscii)) {
             return args;
         }

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.arguments;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,9 +18,9 @@ import picocli.CommandLine.Model.OptionSpec;
  * @param words the words that may follow each command. The key is the path of the command, joined with slashes; it is empty for the program
  *     itself
  */
-record Completion(String program, Map<String, List<String>> words) {
+public record Completion(String program, Map<String, List<String>> words) {
     /** The completions for the commands of {@code root} that are not hidden, and for their flags. */
-    static Completion of(String program, CommandSpec root) {
+    public static Completion of(String program, CommandSpec root) {
         var words = new LinkedHashMap<String, List<String>>();
         add(words, "", root);
         return new Completion(program, words);
@@ -51,7 +51,7 @@ record Completion(String program, Map<String, List<String>> words) {
                 .collect(Collectors.joining(separator));
     }
 
-    String bash() {
+    public String bash() {
         return """
                 _%1$s() {
                   local word path="" all=""
@@ -68,7 +68,7 @@ record Completion(String program, Map<String, List<String>> words) {
                 """.formatted(program, paths(" | "), cases("  \"%s\") all=\"%s\" ;;\n"));
     }
 
-    String zsh() {
+    public String zsh() {
         return """
                 #compdef %1$s
                 _%1$s() {
@@ -87,7 +87,7 @@ record Completion(String program, Map<String, List<String>> words) {
                 """.formatted(program, paths(" | "), cases("  \"%s\") all=\"%s\" ;;\n"));
     }
 
-    String fish() {
+    public String fish() {
         return """
                 function __%1$s_words
                   set -l walked ""
@@ -104,7 +104,7 @@ record Completion(String program, Map<String, List<String>> words) {
                 cases("    case \"%s\"\n      string split \" \" -- \"%s\"\n"));
     }
 
-    String powershell() {
+    public String powershell() {
         return """
                 Register-ArgumentCompleter -Native -CommandName %1$s -ScriptBlock {
                   param($begun, $line, $cursor)

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.arguments;
 
 import io.jangada.cli.client.FlagVariables;
 import io.jangada.cli.internal.undo.UndoCommand;
@@ -16,10 +16,10 @@ import picocli.CommandLine.Model.OptionSpec;
  * default. etcdctl's global flags use ETCDCTL_NAME instead, and the flags of its single commands have no variables. Nor have the
  * flags that decide what {@code undo} writes.
  */
-final class EnvironmentDefaults implements IDefaultValueProvider {
+public final class EnvironmentDefaults implements IDefaultValueProvider {
     private final Map<String, String> environment;
 
-    EnvironmentDefaults(Map<String, String> environment) {
+    public EnvironmentDefaults(Map<String, String> environment) {
         this.environment = Map.copyOf(environment);
     }
 

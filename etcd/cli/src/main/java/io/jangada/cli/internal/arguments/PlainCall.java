@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.arguments;
 
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.client.PlainArguments;
@@ -18,11 +18,11 @@ import java.util.concurrent.Callable;
  * longer than the request. This class reports no errors: picocli reads every call that is not plain. {@code PlainCallTest} checks for each
  * flag that both readers agree.
  */
-final class PlainCall {
+public final class PlainCall {
     private PlainCall() {}
 
     /** The command with all its flags set; empty if {@code args} are not a plain call. */
-    static Optional<Callable<Integer>> of(List<String> args, Map<String, String> environment) {
+    public static Optional<Callable<Integer>> of(List<String> args, Map<String, String> environment) {
         var arguments = new PlainArguments(args, environment);
         var client = new ClientOptions(arguments);
         Callable<Integer> command;

@@ -1,15 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli;
+package io.jangada.cli.internal.arguments;
 
 /** Accepts etcd's flags in Go's syntax, where {@code -name} and {@code --name} are the same. */
-final class GoFlags {
+public final class GoFlags {
     private GoFlags() {}
 
     /**
      * The arguments with a second dash before every long flag with only one: {@code -data-dir=x} becomes {@code --data-dir=x}. Single
      * letters, and all words after {@code --}, stay as they are.
      */
-    static String[] doubleDashed(String[] args) {
+    public static String[] doubleDashed(String[] args) {
         String[] result = args.clone();
         for (int i = 0; i < result.length && !result[i].equals("--"); i++) {
             String arg = result[i];
