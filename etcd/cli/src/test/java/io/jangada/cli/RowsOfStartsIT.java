@@ -68,7 +68,8 @@ class RowsOfStartsIT {
     void directoryInUse(Scene scene) throws Exception {
         Host first = scene.host("m1").serve();
         Host second = scene.host("m1", "--data-dir=" + first.path(""));
-        String report = Program.capture(() -> DoctorServerCommand.execute(second.flags(), () -> 0)).output();
+        String report = Program.capture(() -> DoctorServerCommand.execute(second.flags(), () -> 0))
+                .output();
 
         scene.shows(second.refusal());
 

@@ -193,7 +193,8 @@ final class Scene {
     /** Runs {@code doctor server} for {@code host}, and asserts that it changes no file. */
     Program.Result doctorServer(Host host) throws IOException {
         Map<Path, String> before = host.files();
-        Program.Result report = Program.capture(() -> DoctorServerCommand.execute(host.flags(), () -> 0));
+        Program.Result report = Program
+                .capture(() -> DoctorServerCommand.execute(host.flags(), () -> 0));
         assertThat(host.files()).isEqualTo(before);
         return report;
     }

@@ -63,9 +63,13 @@ class MemberAddressesTest {
     @Test
     void aRosterSurvivesItsEncoding() {
         Roster roster = new Roster(7, List.of(new Member(1, List.of()), FOURTH));
-        assertThat(Roster.decode(MemberAddresses.encodeRoster(roster.clusterId(), roster.members()))).contains(roster);
+        assertThat(
+                Roster.decode(MemberAddresses.encodeRoster(roster.clusterId(), roster.members())))
+                .contains(roster);
         assertThat(Roster.decode(Bytes.utf8("what is no roster at all"))).isEmpty();
-        assertThat(Roster.decode(MemberAddresses.encodeRoster(roster.clusterId(), roster.members()).slice(0, 30))).isEmpty();
+        assertThat(Roster.decode(
+                MemberAddresses.encodeRoster(roster.clusterId(), roster.members()).slice(0, 30)))
+                .isEmpty();
     }
 
     @Test

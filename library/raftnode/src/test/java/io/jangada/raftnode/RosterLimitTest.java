@@ -55,7 +55,8 @@ class RosterLimitTest {
     private static Roster startGroup(RaftHost host, long group, int rosterBytes)
             throws IOException {
         Roster least = withHostName("h");
-        int otherBytes = MemberAddresses.encodeRoster(least.clusterId(), least.members()).size() - 1;
+        int otherBytes = MemberAddresses.encodeRoster(least.clusterId(), least.members()).size()
+                - 1;
         Roster roster = withHostName("h".repeat(rosterBytes - otherBytes));
         host.start(
                 GroupConfig.builder(group, GroupStart.NEW, roster.members()).build(),

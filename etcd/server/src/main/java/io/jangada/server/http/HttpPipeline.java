@@ -83,7 +83,8 @@ public final class HttpPipeline {
             }
             if (isHttp2(in)) {
                 new Http2Server(Http2Requests.OPEN_MAX, HEADER_BYTES_MAX, RESETS_MAX, stallTimeout,
-                        codec -> new LongHeaders(codec, new HeaderMemory()), null, service).addTo(context.pipeline());
+                        codec -> new LongHeaders(codec, new HeaderMemory()), null, service)
+                        .addTo(context.pipeline());
             } else {
                 addAfter(context);
             }

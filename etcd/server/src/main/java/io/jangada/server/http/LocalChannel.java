@@ -61,7 +61,8 @@ public final class LocalChannel implements AutoCloseable {
         return new Gateway(registry, this::call, access, messageBytesMax);
     }
 
-    private LocalCall<?, ?> call(MethodDescriptor<Message, Message> method, LocalCall.Origin origin) {
+    private LocalCall<?, ?> call(MethodDescriptor<Message, Message> method,
+            LocalCall.Origin origin) {
         LocalCall<?, ?> call = LocalCall.start(services, method, origin);
         open.add(call);
         call.whenOver(() -> open.remove(call));

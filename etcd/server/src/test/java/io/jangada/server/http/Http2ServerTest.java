@@ -456,12 +456,13 @@ class Http2ServerTest {
 
     @Test
     void errorInsideTheCodecIsLogged() {
-        server.pipeline().get(Http2ConnectionHandler.class).decoder().frameListener(new Http2FrameAdapter() {
-            @Override
-            public void onPingRead(ChannelHandlerContext ignored, long data) {
-                throw new NoSuchMethodError("planted");
-            }
-        });
+        server.pipeline().get(Http2ConnectionHandler.class).decoder()
+                .frameListener(new Http2FrameAdapter() {
+                    @Override
+                    public void onPingRead(ChannelHandlerContext ignored, long data) {
+                        throw new NoSuchMethodError("planted");
+                    }
+                });
         try (Warnings warnings = new Warnings(ConnectionErrors.class.getName())) {
             ping();
             assertThat(warnings.lines()).contains("connection failed unexpectedly from=embedded");
@@ -511,7 +512,8 @@ class Http2ServerTest {
 
     @Test
     void shortAnswerWhoseHeadersCannotBeEncodedEndsOnlyItsCall() throws Http2Exception {
-        server.pipeline().get(Http2ConnectionHandler.class).encoder().configuration().headersConfiguration()
+        server.pipeline().get(Http2ConnectionHandler.class).encoder().configuration()
+                .headersConfiguration()
                 .maxHeaderListSize(10);
         answer(1, 5_000);
         assertThat(frames).containsExactly("reset 1");

@@ -24,7 +24,8 @@ public final class ConfigChecks {
      * @param recordBytesMax the largest record of the host's log
      * @throws IllegalArgumentException with the reason
      */
-    public static void check(GroupConfig config, long memberId, Network network, int recordBytesMax) {
+    public static void check(GroupConfig config, long memberId, Network network,
+            int recordBytesMax) {
         String member = Long.toHexString(memberId);
         if (config.members().stream().noneMatch(one -> one.id() == memberId)) {
             throw new IllegalArgumentException(

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The methods block.
  */
 public record GroupCreation(GroupData data, Peers peers, LogBursts bursts) {
+
     private static final Logger LOGGER = Loggers.named("RaftHost");
 
     /**

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * Writes the beginning and the end of a group's data. Each takes effect with one batch of the log. The group does not run meanwhile, and
  * the caller holds its {@linkplain GroupLocks lock}. The methods that write block. Thread-safe: immutable.
  */
-public record GroupData(long memberId, WalWriter writer, EventLoop walLoop, SnapshotDirectory snapshots,
+public record GroupData(long memberId, WalWriter writer, EventLoop walLoop,
+        SnapshotDirectory snapshots,
         StoredMembers members, LongFunction<SessionUse> sessionUse, PromiseLedger ledger,
         LossScope lossScope, BindingsFile bindings, ValidGenerations generations,
         BooleanSupplier closing) {
@@ -99,7 +100,8 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop, Snap
     }
 
     /** Writes {@code state} as the durable snapshot at {@code first}. */
-    public void writeSnapshot(long group, SnapshotMark first, StateWriter state) throws IOException {
+    public void writeSnapshot(long group, SnapshotMark first, StateWriter state)
+            throws IOException {
         try (SnapshotWriter out = snapshots.store().begin(group, first.id(), first.confState(),
                 0)) {
             state.writeTo(out);

@@ -39,7 +39,8 @@ import java.util.stream.Collectors;
  *
  * <p>Immutable. No method blocks. A refusal fails the future with an {@link IllegalStateException}.
  */
-public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups formerGroups, Peers peers,
+public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups formerGroups,
+        Peers peers,
         Questions questions, Groups<Founder> started, EventLoop nodeLoop, Executor fileWork) {
 
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);

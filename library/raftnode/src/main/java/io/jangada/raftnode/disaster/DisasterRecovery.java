@@ -77,7 +77,8 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
         }
         long group = stored.group();
         long term = stored.hardState().term();
-        SnapshotMark first = data.markAlone(term, Generations.stateStart(Generations.of(term)).index());
+        SnapshotMark first = data.markAlone(term,
+                Generations.stateStart(Generations.of(term)).index());
         SnapshotStore snapshots = data.snapshots().store();
         if (!snapshots.hasAfter(group, first.index() - 1)
                 || snapshots.newest(group).filter(file -> file.id().equals(first.id()))

@@ -45,8 +45,10 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
      *
      * @return the position of the first snapshot
      */
-    public EntryId beginFrom(Path export, GroupConfig config, StateMachine<?> machine) throws IOException {
-        StateMachine<?> guarded = GuardedMachine.of(machine, SessionSearch.in(machine).orElse(null));
+    public EntryId beginFrom(Path export, GroupConfig config, StateMachine<?> machine)
+            throws IOException {
+        StateMachine<?> guarded = GuardedMachine.of(machine,
+                SessionSearch.in(machine).orElse(null));
         UnaryOperator<Entry> standIn = SessionSearch.standIn(machine);
         if (config.members().size() > 1) {
             throw new IllegalArgumentException(

@@ -96,7 +96,8 @@ public record RunningExport(ExportTarget target, Supplier<RaftStatus> current, G
                 throw target.refusal(
                         "the member has no state yet; export on a member that has the group's data");
             }
-            return target.write(LogTail.after(state.at(), entries), state, target.group()::isStopped);
+            return target.write(LogTail.after(state.at(), entries), state,
+                    target.group()::isStopped);
         } catch (IOException failed) {
             throw new CompletionException(failed);
         }

@@ -75,7 +75,8 @@ public final class LossDetection {
     /** By peer, the last report that {@link #trackChange} has seen. */
     private final Map<Long, Report> tracked = new TreeMap<>();
 
-    public LossDetection(Peers peers, Groups<ReportedGroup> groups, MemberFile file, PromiseLedger ledger,
+    public LossDetection(Peers peers, Groups<ReportedGroup> groups, MemberFile file,
+            PromiseLedger ledger,
             LossScope scope, Clock clock, Executor fileWork) {
         this.fileWork = fileWork;
         this.peers = peers;

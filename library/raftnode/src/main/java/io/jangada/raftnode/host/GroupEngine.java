@@ -305,7 +305,8 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.RemovedBy(long peer) -> parts.group.removedBy(peer);
             case GroupEvent.RivalHeard(Member leader, boolean knewLostRun) ->
                 parts.repair.rivalHeard(leader, knewLostRun);
-            case GroupEvent.VotingRightChanged(boolean votes) -> parts.group.votingRightChanged(votes);
+            case GroupEvent.VotingRightChanged(boolean votes) ->
+                parts.group.votingRightChanged(votes);
             case GroupEvent.StartRefused(long peer, long index) ->
                 parts.repair.startRefused(peer, index);
             case GroupEvent.ReportChanged() -> host.introductions.announceChange(parts.group.id());

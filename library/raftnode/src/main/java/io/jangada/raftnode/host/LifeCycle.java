@@ -173,7 +173,8 @@ public final class LifeCycle {
         OptionalLong parent = state == null ? OptionalLong.empty() : applyingGroup();
         boolean isCreated = locked(group, () -> {
             StoredGroup stored = data.stored(group);
-            if (GroupCreation.hasReached(stored, generation) || (groups.runs(group) && stored.lastIndex() == 0)) {
+            if (GroupCreation.hasReached(stored, generation)
+                    || (groups.runs(group) && stored.lastIndex() == 0)) {
                 return false;
             }
             settle(group); // The log may still buffer records that reach the generation.

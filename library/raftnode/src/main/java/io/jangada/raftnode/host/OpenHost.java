@@ -200,7 +200,8 @@ public final class OpenHost {
                 walLoop, writer::stored, storedMembers::votesAlone);
         strays = new StrayLogs(memberFile, lossScope, bindings, voting, writer::stored, fileWork);
         ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
-        lossDetection = new LossDetection(peers, voting, memberFile, ledger, lossScope, clock, fileWork);
+        lossDetection = new LossDetection(peers, voting, memberFile, ledger, lossScope, clock,
+                fileWork);
         introductions = new Introductions(peers, voting, lossDetection,
                 new PeerRemovals(peers, voting, formerGroups, ledger, heartbeats,
                         groups.view(RunningNode::reads), nodeLoop),
@@ -381,9 +382,11 @@ public final class OpenHost {
         }
         nodeLoop.execute(this::declineLeadership);
         var late = new LateProposals(
-                groups.view(node -> new LateProposals.Leaving(node.group(), node.leadership.handOver())),
+                groups.view(node -> new LateProposals.Leaving(node.group(),
+                        node.leadership.handOver())),
                 questions, nodeLoop, clock, this::stopAll);
-        CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, groups.<Consumer<GroupEvent>>view(node -> node.loop::handle).all())
+        CompletableFuture<?> unusedEnd = LeaderDrain
+                .begin(nodeLoop, groups.<Consumer<GroupEvent>>view(node -> node.loop::handle).all())
                 .whenComplete((ignored, failure) -> late.await());
         return closed;
     }

@@ -33,7 +33,8 @@ public final class LateProposals {
     private final long deadlineNanos;
 
     /** For a host that begins to close now. */
-    public LateProposals(Groups<Leaving> groups, Questions questions, EventLoop nodeLoop, Clock clock,
+    public LateProposals(Groups<Leaving> groups, Questions questions, EventLoop nodeLoop,
+            Clock clock,
             Runnable stop) {
         this.groups = groups;
         this.questions = questions;
@@ -68,7 +69,8 @@ public final class LateProposals {
                 if (member != node.group().memberId()) {
                     var unusedAnswer = answers.computeIfAbsent(member,
                             peer -> questions.ask(peer,
-                                    number -> new PeerMessage.LogEndWanted(number, node.group().id()),
+                                    number -> new PeerMessage.LogEndWanted(number,
+                                            node.group().id()),
                                     HandOver.ROUND_TRIP_MAX));
                 }
             }

@@ -64,7 +64,8 @@ public final class PromiseLedger {
     private final Map<Long, Run> accepted = new HashMap<>();
     private boolean usesLogsFile;
 
-    public PromiseLedger(Peers table, MemberFile file, StrayLogs strays, Groups<ReportedGroup> groups,
+    public PromiseLedger(Peers table, MemberFile file, StrayLogs strays,
+            Groups<ReportedGroup> groups,
             Disk disk,
             Executor fileWork, Clock clock) {
         this.table = table;

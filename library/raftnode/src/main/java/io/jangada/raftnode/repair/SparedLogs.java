@@ -48,8 +48,10 @@ record SparedLogs(StrayLogs strays, Witnesses witnesses) {
         }
         boolean hasCurrentMembers = group.votingRight().isAlone()
                 || group.status().servedTerm() != 0;
-        boolean mayHaveJoined = group.members().contains(peer) || group.repair().bindings().has(peer);
-        if (hasCurrentMembers && !mayHaveJoined && Generations.isPastStart(log) && group.fence().isOwn(log)
+        boolean mayHaveJoined = group.members().contains(peer)
+                || group.repair().bindings().has(peer);
+        if (hasCurrentMembers && !mayHaveJoined && Generations.isPastStart(log)
+                && group.fence().isOwn(log)
                 && !Generations.isRecoveredAfter(group.status().term(), log.index())) {
             strays.mark(List.of(id), Doubt.STRAY);
             group.votingRight()

@@ -22,7 +22,8 @@ public final class PlainCall {
     private PlainCall() {}
 
     /** The command with all its flags set; empty if {@code args} are not a plain call. */
-    public static Optional<Callable<Integer>> of(List<String> args, Map<String, String> environment) {
+    public static Optional<Callable<Integer>> of(List<String> args,
+            Map<String, String> environment) {
         var arguments = new PlainArguments(args, environment);
         var client = new ClientOptions(arguments);
         Callable<Integer> command;

@@ -35,7 +35,8 @@ public final class VersionLines {
     /* The build writes the file if the sources are a git checkout. */
     private static String commit() {
         Properties git = new Properties();
-        try (InputStream file = VersionLines.class.getResourceAsStream("/io/jangada/cli/git.properties")) {
+        try (InputStream file = VersionLines.class
+                .getResourceAsStream("/io/jangada/cli/git.properties")) {
             if (file != null) {
                 git.load(file);
             }

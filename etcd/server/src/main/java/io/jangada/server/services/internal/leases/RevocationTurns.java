@@ -37,7 +37,8 @@ public final class RevocationTurns {
         this.waiting = waiting;
     }
 
-    public void revoke(ScheduledCall<?> call, LeaseRevokeRequest request, LocalMember.Answer answer) {
+    public void revoke(ScheduledCall<?> call, LeaseRevokeRequest request,
+            LocalMember.Answer answer) {
         InternalRaftRequest entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request)
                 .build();
         WriteCall write = new WriteCall(waiting, call, (caller, ignored, result) -> {

@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  * reading while a body waits for its turn, and while later requests wait. So the queue holds at most the requests of one read. Belongs to
  * the connection's loop.
  */
-public final class HttpHandler extends SimpleChannelInboundHandler<HttpObject> implements HttpOutput {
+public final class HttpHandler extends SimpleChannelInboundHandler<HttpObject>
+        implements
+            HttpOutput {
     private static final long LINGER_SECONDS = 2;
     /** An estimate of the objects of a message in the queue. */
     private static final int MESSAGE_BYTES = 256;

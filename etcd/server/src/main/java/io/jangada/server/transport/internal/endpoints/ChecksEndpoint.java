@@ -22,7 +22,8 @@ import org.slf4j.Logger;
  * @param member empty while the member starts
  * @param checks in the order in which they run and answer
  */
-public record ChecksEndpoint(String name, Supplier<Optional<LocalMember>> member, List<MemberCheck> checks,
+public record ChecksEndpoint(String name, Supplier<Optional<LocalMember>> member,
+        List<MemberCheck> checks,
         Results results)
         implements
             HttpEndpoint {

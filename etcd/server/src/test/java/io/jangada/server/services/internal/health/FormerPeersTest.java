@@ -37,7 +37,9 @@ class FormerPeersTest {
     private static CompletableFuture<Reply> member(long clusterId, Origin origin) {
         Roster roster = new Roster(clusterId, List.of(new Member(2, ADDRESS)));
         return CompletableFuture
-                .completedFuture(new Reply(MemberAddresses.encodeRoster(roster.clusterId(), roster.members()), origin.encode()));
+                .completedFuture(new Reply(
+                        MemberAddresses.encodeRoster(roster.clusterId(), roster.members()),
+                        origin.encode()));
     }
 
     private List<Finding> findingsWith(CompletableFuture<Reply> next) {
