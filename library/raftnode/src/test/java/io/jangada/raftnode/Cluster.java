@@ -177,7 +177,7 @@ final class Cluster {
 
     /** The size of the member's log in memory. */
     long logBytes(long id) {
-        return node(id).running().recovery().storage().bytes();
+        return node(id).running().reported().storage().bytes();
     }
 
     Journal journal(long id) {

@@ -96,7 +96,7 @@ class EarlyAnswerTest {
 
         restartWithLateReports(3, cluster.disk(3));
 
-        assertThat(hosts.node(1, 1).running().recovery().votingRight().hasUnprovenEntries())
+        assertThat(hosts.node(1, 1).running().reported().votingRight().hasUnprovenEntries())
                 .isTrue();
     }
 

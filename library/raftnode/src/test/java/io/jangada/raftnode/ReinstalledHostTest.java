@@ -106,7 +106,7 @@ class ReinstalledHostTest {
         proveLoss();
 
         assertThat(isLeftBehind()).isFalse();
-        assertThat(hosts.node(1, 1).running().recovery().bindings().ownLogId()).isPositive();
+        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId()).isPositive();
     }
 
     @Test
@@ -121,7 +121,7 @@ class ReinstalledHostTest {
         hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1, 2, 3));
         hosts.awaitVote(1, 1);
         snapshotAndRestart();
-        assertThat(hosts.node(1, 1).running().recovery().bindings().ownLogId()).isPositive();
+        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId()).isPositive();
 
         proveLoss();
 
@@ -344,7 +344,7 @@ class ReinstalledHostTest {
     }
 
     private boolean isLeftBehind() {
-        return hosts.node(1, 1).running().recovery().votingRight().isLeftBehind();
+        return hosts.node(1, 1).running().reported().votingRight().isLeftBehind();
     }
 
     private void open(long... ids) throws IOException {

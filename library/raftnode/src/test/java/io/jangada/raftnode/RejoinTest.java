@@ -579,7 +579,7 @@ class RejoinTest {
         nodes.forEach(node -> cluster.result(node.stop()));
         startOn(cluster, 3, new MemoryDisk());
         List<RaftNode<Integer>> wiped = startMany(cluster, 3);
-        cluster.await(() -> wiped.get(0).running().recovery().votingRight().votes(),
+        cluster.await(() -> wiped.get(0).running().reported().votingRight().votes(),
                 "the first groups recover");
         assertThat(lastOf(wiped).status().votes()).isFalse();
         cluster.crash(3);
@@ -1021,7 +1021,7 @@ class RejoinTest {
 
         RaftStatus alone = cluster.node(leader).status();
         assertThat(alone.last().index()).isGreaterThan(alone.commit());
-        assertThat(cluster.node(leader).running().recovery().storage().durable())
+        assertThat(cluster.node(leader).running().reported().storage().durable())
                 .isEqualTo(new EntryId(alone.term(), alone.commit()));
     }
 }

@@ -122,7 +122,7 @@ class ReplacedMemberTest {
         String end = "member has caught up and votes again";
         try (LogLines log = new LogLines()) {
             voters.restartOn(1, new MemoryDisk());
-            cluster.await(() -> hosts.node(1, 1).running().recovery().votingRight().votes(),
+            cluster.await(() -> hosts.node(1, 1).running().reported().votingRight().votes(),
                     "the end of the loss");
             assertThat(hosts.node(2, 1).status().confState().learners()).containsExactly(1L);
             assertThat(log.beginningWith(end)).isEmpty();
@@ -277,7 +277,7 @@ class ReplacedMemberTest {
         showEarlierRelease(3, false);
         hosts.startStored(3);
         hosts.pause();
-        assertThat(hosts.node(3, 1).running().recovery().bindings().of(1).logId()).isPositive();
+        assertThat(hosts.node(3, 1).running().reported().repair().bindings().of(1).logId()).isPositive();
         hosts.lead(3, 1);
         hosts.crash(2);
         hosts.write(3, 1, "with its acknowledgement");
@@ -336,7 +336,7 @@ class ReplacedMemberTest {
         voters.restartOn(1, new MemoryDisk());
         RaftNode<Integer> leader = hosts.node(2, 1);
         cluster.await(() -> leader.status().confState().learners().contains(1L), "a learner");
-        cluster.await(() -> hosts.node(1, 1).running().recovery().votingRight().votes(),
+        cluster.await(() -> hosts.node(1, 1).running().reported().votingRight().votes(),
                 "the end of the loss");
         cluster.stalls.forcesTake(3, Duration.ofMillis(10));
 
@@ -367,7 +367,7 @@ class ReplacedMemberTest {
     }
 
     private Binding bindingOf(long member) {
-        return hosts.node(2, 1).running().recovery().bindings().of(member);
+        return hosts.node(2, 1).running().reported().repair().bindings().of(member);
     }
 
     private void showEarlierRelease(long id, boolean isOlder) {

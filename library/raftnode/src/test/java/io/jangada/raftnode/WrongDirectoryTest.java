@@ -98,7 +98,7 @@ class WrongDirectoryTest {
         hosts.startStored(1);
         hosts.pause();
 
-        assertThat(hosts.node(1, 1).running().recovery().votingRight().hasAnswerOf(4)).isTrue();
+        assertThat(hosts.node(1, 1).running().reported().votingRight().hasAnswerOf(4)).isTrue();
     }
 
     /** The leader still hears the true process of member 3, so the stray one cannot record its loss for some seconds. */
@@ -214,7 +214,7 @@ class WrongDirectoryTest {
         hosts.pause();
         cluster.loses = parcel -> parcel.from() == 1 && parcel.to() != 4;
         cluster.await(
-                () -> hosts.node(1, 1).running().recovery().votingRight().hasUnprovenEntries(),
+                () -> hosts.node(1, 1).running().reported().votingRight().hasUnprovenEntries(),
                 "the proof");
 
         cluster.loses = parcel -> false;
@@ -279,7 +279,7 @@ class WrongDirectoryTest {
         voters.start(2);
         hosts.pause();
 
-        assertThat(hosts.node(3, 1).running().recovery().votingRight().isLeftBehind()).isTrue();
+        assertThat(hosts.node(3, 1).running().reported().votingRight().isLeftBehind()).isTrue();
     }
 
     @Test
@@ -295,7 +295,7 @@ class WrongDirectoryTest {
         hosts.startStored(4);
         hosts.pause();
 
-        assertThat(hosts.node(3, 1).running().recovery().votingRight().isLeftBehind()).isTrue();
+        assertThat(hosts.node(3, 1).running().reported().votingRight().isLeftBehind()).isTrue();
     }
 
     @Test

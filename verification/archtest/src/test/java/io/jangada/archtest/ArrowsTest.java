@@ -22,12 +22,14 @@ import io.jangada.server.StartException;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.Size;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,7 +91,7 @@ class ArrowsTest {
 
     /**
      * A module's first package wires the other ones, which use its values and exceptions. The tests below limit that. They also put all
-     * packages of the server in one order, which only deprecated adapters may break.
+     * folders of the server in one order, which only deprecated adapters may break.
      */
     @Test
     void packagesHaveNoCycles() {
@@ -103,13 +105,24 @@ class ArrowsTest {
                 .check(House.CLASSES);
     }
 
+    @Test
+    void packagesWithinAFolderOfTheServerHaveNoCycles() throws IOException {
+        for (String folder : table("server")) {
+            slices().matching("io.jangada.(**)").should().beFreeOfCycles()
+                    .check(House.CLASSES.that(resideInAPackage(folder + "..")));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"raftnode", "server", "simulation"})
-    void architecturePageListsEveryPackageOnce(String module) throws IOException {
-        assertThat(table(module)).as("the packages of %s in docs/reference/code.md", module)
-                .containsExactlyInAnyOrderElementsOf(
-                        House.CLASSES.that(resideInAPackage("io.jangada." + module + ".*.."))
-                                .stream().map(JavaClass::getPackageName).distinct().toList());
+    void architecturePageListsEveryFolderOnce(String module) throws IOException {
+        List<String> table = table(module);
+
+        assertThat(House.CLASSES.that(resideInAPackage("io.jangada." + module + ".*..")).stream()
+                .map(JavaClass::getPackageName)
+                .map(name -> row(table, name) < 0 ? name : table.get(row(table, name))).distinct())
+                .as("the folders of %s, as docs/reference/code.md lists them", module)
+                .containsExactlyInAnyOrderElementsOf(table);
     }
 
     @ParameterizedTest
@@ -117,7 +130,7 @@ class ArrowsTest {
     void packagesUseOnlyThoseBelowThemInTheTable(String module) throws IOException {
         List<String> table = table(module);
 
-        assertThat(House.CLASSES.stream().filter(type -> table.contains(type.getPackageName()))
+        assertThat(House.CLASSES.stream().filter(type -> row(table, type) >= 0)
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(use -> row(table, use.getTargetClass()) > row(table, use.getOriginClass()))
                 .filter(use -> !isOfServerAdapter(use))
@@ -132,19 +145,17 @@ class ArrowsTest {
             throws IOException {
         List<String> table = table(module);
         Path sources = ROOT.resolve(folder).resolve(module).resolve("src/main/java");
-        for (String name : table) {
-            List<String> above = table.subList(table.indexOf(name) + 1, table.size());
-            try (DirectoryStream<Path> files = Files
-                    .newDirectoryStream(sources.resolve(name.replace('.', '/')), "*.java")) {
-                for (Path file : files) {
-                    assertThat(IMPORT.matcher(Files.readString(file)).results()
-                            .filter(found -> above.contains(found.group(2)))
-                            .map(found -> found.group(1))
-                            .filter(imported -> !isForServerAdapter(name, file, imported)))
-                            .as("imports of %s that docs/reference/code.md lists further up",
-                                    file)
-                            .isEmpty();
-                }
+        try (Stream<Path> files = Files.walk(sources)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                String name = sources.relativize(file.getParent()).toString()
+                        .replace(File.separatorChar, '.');
+                int own = row(table, name);
+                assertThat(IMPORT.matcher(Files.readString(file)).results()
+                        .filter(found -> own >= 0 && row(table, found.group(2)) > own)
+                        .map(found -> found.group(1))
+                        .filter(imported -> !isForServerAdapter(name, file, imported)))
+                        .as("imports of %s that docs/reference/code.md lists further up", file)
+                        .isEmpty();
             }
         }
     }
@@ -225,8 +236,14 @@ class ArrowsTest {
         return NAME.matcher(row.split("\\|", -1)[1]).results().map(name -> name.group(1)).toList();
     }
 
-    /** The place of the package of {@code type}; -1 if {@code table} does not have it. */
     private static int row(List<String> table, JavaClass type) {
-        return table.indexOf(type.getPackageName());
+        return row(table, type.getPackageName());
+    }
+
+    /** The place of the folder that holds the package {@code name}; -1 if {@code table} does not have it. */
+    private static int row(List<String> table, String name) {
+        return IntStream.range(0, table.size())
+                .filter(row -> (name + ".").startsWith(table.get(row) + ".")).findFirst()
+                .orElse(-1);
     }
 }

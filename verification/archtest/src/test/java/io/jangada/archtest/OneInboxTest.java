@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import io.jangada.raft.RawNode;
 import io.jangada.raft.node.Node;
 import io.jangada.raftnode.EventLoop;
@@ -36,6 +37,14 @@ class OneInboxTest {
                 && !CORE_QUERIES.contains(access.getName())))).containsExactly("GroupEngine");
     }
 
+    /** Every other class gets the parts that it uses as arguments. */
+    @Test
+    void onlyTheEngineAndTheAssemblyReadThePartsOfAHost() {
+        assertThat(origins(accesses().filter(access -> access instanceof JavaFieldAccess
+                && access.getTargetOwner().getName().equals(RAFTNODE + "host.OpenHost"))))
+                .containsExactly("GroupEngine", "OpenHost", "RunningNode");
+    }
+
     /** The exceptions serve the whole host, or outlive their group. */
     @Test
     void partsPostNoClosuresToALoop() {
@@ -44,8 +53,8 @@ class OneInboxTest {
                         .map(RAFTNODE::concat).toArray(String[]::new));
         assertThat(origins(accesses().filter(access -> ofAGroup.test(access.getOriginOwner())
                 && access.getTargetOwner().isAssignableTo(EventLoop.class))))
-                .containsExactly("LeaderBalancer", "LeaderDrain", "MemberFile",
-                        "PartialSnapshot", "SnapshotSlots");
+                .containsExactly("LateProposals", "LeaderBalancer", "LeaderDrain", "MemberFile",
+                        "PartialSnapshot", "SnapshotSlots", "Watchdog");
     }
 
     @ParameterizedTest

@@ -18,7 +18,7 @@ public final class DemoMember {
             return "127.0.0.1:" + clientPort;
         }
 
-        String peerUrl() {
+        public String peerUrl() {
             return "http://127.0.0.1:" + peerPort;
         }
     }

@@ -19,13 +19,13 @@ import java.util.Properties;
  * is a part of the membership.
  */
 public final class DemoPorts {
-    static final String FILE = "demo.properties";
+    public static final String FILE = "demo.properties";
     private static final int[] PREFERRED_CLIENT_PORTS = {2379, 22379, 32379};
 
     private DemoPorts() {}
 
     /** The ports of an earlier run with the same folder, or new ones, which are stored. */
-    static List<DemoMember.Address> choose(Path folder) throws IOException {
+    public static List<DemoMember.Address> choose(Path folder) throws IOException {
         Path file = folder.resolve(FILE);
         if (Files.exists(file)) {
             return read(file);
@@ -129,7 +129,7 @@ public final class DemoPorts {
         }
     }
 
-    static void write(Path file, List<DemoMember.Address> addresses) throws IOException {
+    public static void write(Path file, List<DemoMember.Address> addresses) throws IOException {
         var properties = new Properties();
         for (DemoMember.Address address : addresses) {
             properties.setProperty(address.name() + ".client-port",

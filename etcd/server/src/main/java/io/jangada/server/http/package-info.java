@@ -1,5 +1,7 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * The client ports: gRPC and HTTP on one socket. Owned by the Netty loops.
+ * The released classes that open the client ports. The code that serves their connections is in {@code transport}. Owned by the Netty
+ * loops.
  *
  * <p>Layer: transport.
  */

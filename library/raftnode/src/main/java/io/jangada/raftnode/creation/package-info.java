@@ -1,8 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/**
- * Creates and destroys the data of groups that do not run. {@code LogStart} explains when a member may found a group, and {@code
- * GroupData} does the writing.
- */
+/** Creates and destroys the data of groups that do not run. {@code LogStart} explains when a member may found a group. */
 @NullMarked
 package io.jangada.raftnode.creation;
 

@@ -103,7 +103,7 @@ public final class RecoveryPlanner {
     private final Function<GroupData.Change<Boolean>, CompletableFuture<Boolean>> atRest;
     private final CompletableFuture<Plan> result = new GuardedFuture<>();
 
-    /** @param atRest reads the data of the stopped group in the background, under its lock */
+    /** A planner for one plan. {@code atRest} reads the data of a stopped group in the background, under its lock. */
     public RecoveryPlanner(OwnSurvivor survivor, GroupData data, Peers peers, Questions questions,
             EventLoop nodeLoop,
             Function<GroupData.Change<Boolean>, CompletableFuture<Boolean>> atRest) {
@@ -116,7 +116,7 @@ public final class RecoveryPlanner {
         this.atRest = atRest;
     }
 
-    /** @param ended completes when the group has stopped, and its loops drop all tasks */
+    /** Plans the recovery. {@code ended} completes when the group has stopped, and its loops drop all tasks. */
     public CompletableFuture<Plan> plan(CompletableFuture<Void> ended,
             CompletableFuture<Void> hostClosed) {
         CompletableFuture<?> unusedStop = ended.thenRun(() -> {

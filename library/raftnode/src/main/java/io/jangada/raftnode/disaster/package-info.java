@@ -1,8 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/**
- * Disaster recovery of a group that has lost its majority (ADR 30). {@code RecoveryPlanner} checks and plans it, and {@code
- * DisasterRecovery} carries it out.
- */
+/** Recovers a group that has lost its majority, on an operator's order (ADR 30). Begin to read at {@code RecoveryPlanner}. */
 @NullMarked
 package io.jangada.raftnode.disaster;
 

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which Raft messages of the peers reach a group. {@code MessageFilter} has the rules, and {@code Reason} says why each one exists.
+ * Decides which Raft messages of the peers reach a group. {@code MessageGate} takes each message, {@code MessageFilter} has the rules, and
+ * {@code Reason} says why each rule exists.
  */
 @NullMarked
 package io.jangada.raftnode.filter;

@@ -103,7 +103,7 @@ public final class OpenHost {
     private static final long CLOSE_MILLIS = 5_000;
     private static final int SNAPSHOTS_RETAINED = 3;
 
-    /* The parts that all groups share. Only the wiring in this package reads them. */
+    /* The parts that all groups share. Only GroupEngine and RunningNode read them from here. */
     final HostSettings settings;
     final Clock clock;
     final GroupClock suspendableClock;

@@ -1,5 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The wiring behind the API. {@code OpenHost} connects the parts of a host, and {@code RunningNode} those of a group. */
+/**
+ * Assembles a host ({@code OpenHost}) and its groups ({@code RunningNode}), and runs their loop. {@code GroupEngine} takes each event of a
+ * group, and carries out each {@code Ready}. {@code PeerMessageHandler} passes on what the network delivers.
+ */
 @NullMarked
 package io.jangada.raftnode.host;
 

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Applies a log without a running group, after the loss of a majority. For Jangada's own modules: this is no API, and may change in any
- * release.
+ * A private API for the modules {@code server} and {@code client}. {@code GroupInternals} gives access to running groups, and {@code
+ * StoppedHost} to the files of a stopped member. It may change in any release.
  */
 @NullMarked
 package io.jangada.raftnode.internal;

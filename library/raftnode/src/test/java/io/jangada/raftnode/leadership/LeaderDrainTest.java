@@ -1,10 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.raftnode.state.GroupEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaderDrainTest {
     private final VirtualEventLoops loops = new VirtualEventLoops();
-    private final List<CompletableFuture<Void>> begun = new ArrayList<>();
+    private final List<CompletableFuture<?>> begun = new ArrayList<>();
 
     @Test
     void handOversBeyondTheLimitWaitForTheirTurn() {
@@ -37,10 +37,8 @@ class LeaderDrainTest {
     private CompletableFuture<Void> depart(int groups) {
         return LeaderDrain.begin(loops.loop("node", thrown -> {
             throw new AssertionError(thrown);
-        }), Collections.nCopies(groups, () -> {
-            begun.add(new CompletableFuture<>());
-            return lastOf(begun);
-        }));
+        }), Collections.nCopies(groups,
+                event -> begun.add(((GroupEvent.StepDown) event).result())));
     }
 
     private Duration timeUntil(CompletableFuture<Void> over) {

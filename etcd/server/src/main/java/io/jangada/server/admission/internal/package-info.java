@@ -1,4 +1,8 @@
-/** The front door: it admits each call, and gives its handler a context. No API. */
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides whether a call may run: by the member's state, and by the user's permissions. {@code FrontDoor} then passes the call to its
+ * service. The services later ask {@code internal.scheduler} for memory and threads.
+ */
 @NullMarked
 package io.jangada.server.admission.internal;
 

@@ -1,5 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** A call's context, which each layer passes to the next. Begin to read at {@code RequestContext}. No API. */
+/**
+ * A call's context, which each layer passes to the next. Begin to read at {@code RequestContext}.
+ *
+ * <p>Layer: shared.
+ */
 @NullMarked
 package io.jangada.server.call.internal;
 

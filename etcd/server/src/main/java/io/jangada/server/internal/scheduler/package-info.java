@@ -3,7 +3,7 @@
  * Decides which call of which client may use memory, reader threads and the log.
  * {@link io.jangada.server.internal.scheduler.Scheduler} explains how.
  *
- * <p>Layer: shared. The package keeps its name because {@code ServerMetrics.attachLoad} was released with one of its types.
+ * <p>This package cannot move, because {@code ServerMetrics.attachLoad} was released with one of its types.
  */
 @NullMarked
 package io.jangada.server.internal.scheduler;

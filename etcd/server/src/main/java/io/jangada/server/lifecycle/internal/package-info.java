@@ -1,5 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Starts a member, wires its parts, and stops it. Begin to read at {@code AssembledMember}. */
+/**
+ * Starts a member, wires its parts, and stops it. Begin to read at {@code AssembledMember}. {@code Handlers} binds each method to its
+ * service.
+ */
 @NullMarked
 package io.jangada.server.lifecycle.internal;
 

@@ -42,7 +42,7 @@ public final class MetricsEndpoint implements HttpEndpoint {
             new ArrayBlockingQueue<>(WAITING_MAX),
             Daemons.named("metrics"));
 
-    /** @param metrics in Prometheus' text format; may block */
+    /** An endpoint for {@code metrics}, which have Prometheus' text format. The supplier may block. */
     public MetricsEndpoint(Supplier<byte[]> metrics) {
         this.metrics = metrics;
     }

@@ -1,11 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli.internal.arguments;
+package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.jangada.cli.Main;
-import io.jangada.cli.Tool;
+import io.jangada.cli.internal.arguments.EnvironmentDefaults;
+import io.jangada.cli.internal.arguments.Etcdctl;
+import io.jangada.cli.internal.arguments.GlobalFlags;
+import io.jangada.cli.internal.arguments.PlainCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
