@@ -106,7 +106,8 @@ class ReinstalledHostTest {
         proveLoss();
 
         assertThat(isLeftBehind()).isFalse();
-        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId()).isPositive();
+        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId())
+                .isPositive();
     }
 
     @Test
@@ -121,7 +122,8 @@ class ReinstalledHostTest {
         hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1, 2, 3));
         hosts.awaitVote(1, 1);
         snapshotAndRestart();
-        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId()).isPositive();
+        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId())
+                .isPositive();
 
         proveLoss();
 

@@ -277,7 +277,8 @@ class ReplacedMemberTest {
         showEarlierRelease(3, false);
         hosts.startStored(3);
         hosts.pause();
-        assertThat(hosts.node(3, 1).running().reported().repair().bindings().of(1).logId()).isPositive();
+        assertThat(hosts.node(3, 1).running().reported().repair().bindings().of(1).logId())
+                .isPositive();
         hosts.lead(3, 1);
         hosts.crash(2);
         hosts.write(3, 1, "with its acknowledgement");
