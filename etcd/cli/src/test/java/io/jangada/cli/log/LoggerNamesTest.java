@@ -39,11 +39,32 @@ class LoggerNamesTest {
         "transport.internal.endpoints.ChecksEndpoint,    http.ChecksEndpoint",
         "transport.internal.endpoints.MetricsEndpoint,   http.MetricsEndpoint"})
     void loggerHasItsReleasedName(String type, String released) throws Exception {
-        Field logger = Class.forName("io.jangada.server." + type)
-                .getDeclaredField("LOGGER");
-        logger.setAccessible(true);
-
-        assertThat(((Logger) logger.get(null)).getName())
+        assertThat(loggerName("io.jangada.server." + type))
                 .isEqualTo("io.jangada.server." + released);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cli.internal.server.ServerCommand, cli.ServerCommand",
+        "cli.internal.server.SizesLine,     cli.SizesLine",
+        "cli.internal.server.SystemdNotice, cli.SystemdNotice",
+        "cli.internal.train.TrainLoad,      cli.TrainLoad",
+        "raftnode.log.GroupLoader,          raftnode.log.GroupRecovery",
+        "raftnode.repair.LossScope,         raftnode.recovery.LossScope",
+        "raftnode.repair.MemberFile,        raftnode.recovery.MemberFile",
+        "raftnode.repair.PeerLogsFile,      raftnode.recovery.PeerLogsFile",
+        "raftnode.repair.Rejoin,            raftnode.recovery.Rejoin",
+        "raftnode.repair.VotingRight,       raftnode.recovery.VotingRight"})
+    void loggerOutsideTheServerHasItsReleasedName(String type, String released) throws Exception {
+        assertThat(loggerName("io.jangada." + type)).isEqualTo("io.jangada." + released);
+    }
+
+    private static String loggerName(String type) throws ReflectiveOperationException {
+        Field field = Class.forName(type).getDeclaredField("LOGGER");
+        field.setAccessible(true);
+        Object logger = field.get(null);
+        return logger instanceof Logger slf4j
+                ? slf4j.getName()
+                : ((System.Logger) logger).getName();
     }
 }

@@ -24,7 +24,6 @@ import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.scheduler.Capacities;
 import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.transport.internal.calls.ClientChannels;
-import io.jangada.server.transport.internal.calls.ConnectionErrors;
 import io.jangada.server.transport.internal.calls.Http2Calls;
 import io.jangada.server.transport.internal.calls.Services;
 import io.jangada.server.transport.internal.connections.ConnectionDrain;
@@ -66,6 +65,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends single frames to a connection in memory, and watches both the service's events and the frames that return. In virtual time. */
 class Http2ServerTest {
+    private static final String ERRORS_LOGGER = "io.jangada.server.internal.transport.ConnectionErrors";
     private static final int MESSAGE_BYTES_MAX = 100_000;
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final String WATCH = "/etcdserverpb.Watch/Watch";
@@ -463,7 +463,7 @@ class Http2ServerTest {
                         throw new NoSuchMethodError("planted");
                     }
                 });
-        try (Warnings warnings = new Warnings(ConnectionErrors.class.getName())) {
+        try (Warnings warnings = new Warnings(ERRORS_LOGGER)) {
             ping();
             assertThat(warnings.lines()).contains("connection failed unexpectedly from=embedded");
         }
@@ -472,7 +472,7 @@ class Http2ServerTest {
 
     @Test
     void lackOfDirectMemoryIsLogged() {
-        try (Warnings warnings = new Warnings(ConnectionErrors.class.getName())) {
+        try (Warnings warnings = new Warnings(ERRORS_LOGGER)) {
             server.pipeline().fireExceptionCaught(new OutOfMemoryError("planted"));
             assertThat(warnings.lines()).contains("connection failed unexpectedly from=embedded");
         }
