@@ -1,13 +1,14 @@
 # Sums JaCoCo's CSV report by the parts of the server. The exit status is 1 if a part misses its target, or if a package is gone.
 BEGIN {
   FS = ","
-  part("admission", 75, "internal.admission internal.scheduler internal.shared.call internal.shared.methods")
-  part("etcd services", 75, "grpc concurrency cluster leader member internal.services internal.services.duties internal.services.writes")
+  part("admission", 75, "admission.internal call.internal internal.scheduler internal.methods")
+  part("etcd services", 75, "grpc concurrency cluster leader member services.internal services.internal.duties services.internal.kv" \
+    " services.internal.leases services.internal.standby services.internal.turns services.internal.writes")
   part("watch", 75, "watch")
   part("lease", 75, "lease")
   part("auth", 75, "auth auth.internal")
   part("apply", 75, "apply apply.internal")
-  part("start and stop", 50, "internal.lifecycle")
+  part("start and stop", 50, "lifecycle.internal")
   part("all other packages", 0, "")
 }
 
