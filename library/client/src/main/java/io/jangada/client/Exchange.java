@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one operation to host after host until it has a result. After each {@link Search} without one, it pauses. If a host is slow, the
- * exchange goes on to the next, but still takes the late answer. Belongs to the client's loop.
+ * exchange goes on to the next, but still takes the late answer. A query moves on only if the host could not start it in time.
+ * Belongs to the client's loop.
  */
 final class Exchange implements Pending {
     /** Receives the end of an exchange, by one of these methods. */

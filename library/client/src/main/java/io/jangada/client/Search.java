@@ -12,7 +12,7 @@ import java.util.Set;
 /**
  * Chooses the hosts for the attempts of one operation, in rounds. A round tries each host at most once: the leader, the other members,
  * all other known hosts, and last those whose connection has failed, unless they are {@linkplain Absence retired}.
- * Belongs to the client's loop.
+ * A host that does not serve the group names its current and former peers. Belongs to the client's loop.
  *
  * <p>If a member answers, the group probably just elects a leader, so the round ends after the members. But that member may have missed
  * its own removal. So every fourth round asks all hosts anyway.

@@ -44,7 +44,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of each version, compared with those of its release: 11432c9b for version 1, and the later ones for version 2. */
+/** The bytes of each version, compared with those of its release: 0.3.0 for version 1, and the later ones for version 2. */
 class ReleasedProtocolTest {
     private static final Bytes BODY = Bytes.utf8("body");
     private static final List<HostAddress> HOSTS = List.of(
@@ -165,7 +165,7 @@ class ReleasedProtocolTest {
         return samples;
     }
 
-    /** The verbs and fields that release 1b93f9d3 has added without a new version. */
+    /** The verbs and fields that release 0.5.0 has added without a new version. */
     private static Map<String, ClientMessage> addedToSecondVersion() {
         Map<String, ClientMessage> samples = new TreeMap<>();
         for (Verb verb : List.of(Verb.UPDATE, Verb.PLAN_RECOVERY, Verb.RECOVER)) {
@@ -182,7 +182,7 @@ class ReleasedProtocolTest {
         return samples;
     }
 
-    /** The verbs that release b4736f4c has added without a new version. */
+    /** The verbs that release 0.6.0 has added without a new version. */
     private static Map<String, ClientMessage> ofDeclarations() {
         return Map.of("admin.PLAN_DECLARATION", request(call(Verb.PLAN_DECLARATION).operation()),
                 "admin.DECLARE_NEW", request(call(Verb.DECLARE_NEW).operation()),

@@ -20,7 +20,16 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares the formulas of docs/internals/scaling.md with 20 real hosts in virtual time, and prints both figures. */
+/**
+ * Compares the formulas for the costs of many groups with a {@link Fleet} of 20 hosts, and prints both figures. A count may deviate by a
+ * fifth. The test does not measure CPU time. {@code verification/campaign scaling} also runs the larger fleets and the heap test, and
+ * writes the results to {@code target/surefire-reports}.
+ *
+ * <p>The formulas give totals for all hosts, with groups placed at random. They assume small writes that go directly to the leaders, and
+ * are spread over many groups. Concurrent writes to one group share messages, and a group that is never idle also exchanges 20 heartbeat
+ * messages per second with each follower. The formulas leave out reads, snapshots, split votes, state machines, network buffers, and the
+ * writes that a host missed while it was down.
+ */
 @Tag("thorough")
 @Tag("seeds")
 class ScalingTest {
@@ -78,6 +87,10 @@ class ScalingTest {
         compareLossAndReturn(fleet, voters);
     }
 
+    /**
+     * Each follower responds to a pre-vote, a vote request, the first entry and two heartbeats, and gets one commit index. Each member
+     * reports its role in a row before and after the election. It stores its initial state, its vote and the first entry.
+     */
     private void compareStart(Fleet fleet, int groups, int voters) throws IOException {
         fleet.start();
         Costs start = fleet.takeCosts();
@@ -87,6 +100,7 @@ class ScalingTest {
                 3.0 * voters * groups / batch(3.0 * voters * Fleet.STARTS_PER_SECOND / HOSTS));
     }
 
+    /** An idle host sends each peer only its heartbeats and one introduction per second. */
     private void compareIdle(Fleet fleet, double peers) {
         fleet.run(SECOND); // The hosts report their last commits.
         fleet.takeCosts();
@@ -97,6 +111,10 @@ class ScalingTest {
                 0);
     }
 
+    /**
+     * A write costs an append, a response and a commit index for each follower, and changes no role. Once a second, a busy host also
+     * reports log positions to each peer, and gets a response.
+     */
     private void compareLoad(Fleet fleet, int voters, int writes, double peers) {
         fleet.write(writes, SECOND, Bytes.utf8("x"));
         Costs load = fleet.takeCosts();
@@ -107,6 +125,13 @@ class ScalingTest {
         compare("load, forces", load.forces(), HOSTS * appends / batch(appends));
     }
 
+    /**
+     * Each new leader sends every peer a pre-vote, a vote request, an entry and a heartbeat. The surviving followers respond, and get the
+     * commit index. Each survivor reports its role twice, and stores its vote and the entry. Campaigns in the same tick share an fsync.
+     *
+     * <p>When the host returns, each of its groups exchanges one round of heartbeats, and each new leader sends it one entry. The returning
+     * member sends each peer two rows, and receives one.
+     */
     private void compareLossAndReturn(Fleet fleet, int voters) throws IOException {
         HostStatus victim = fleet.status(VICTIM);
         double led = victim.leaders();
@@ -125,7 +150,10 @@ class ScalingTest {
         compare("return, rows", back.rows(), 3.0 * (voters - 1) * victim.groups());
     }
 
-    /** The mean number of appends that share a force, if they reach a host at random times. */
+    /**
+     * The mean number of appends that share an fsync, if they reach a host at random times. Appends that arrive during an fsync share the
+     * next one, and an append that finds the disk idle gets its own. So more writes mean larger fsyncs, once the disk is busy.
+     */
     private static double batch(double appendsPerSecond) {
         double duringAForce = appendsPerSecond * Fleet.FORCE.toNanos() / SECOND.toNanos();
         return duringAForce + Math.exp(-duringAForce);

@@ -28,7 +28,7 @@ public final class AdminAnswers {
     /**
      * Some groups of the host {@code memberId}, and where their members serve clients.
      *
-     * @param rosters by group, where the members listen for peers; release 3589b6a5 sends none
+     * @param rosters by group, where the members listen for peers; release 0.4.0 sends none
      */
     public record Page(long memberId, List<GroupDetails> groups, List<HostAddress> hosts,
             Map<Long, List<Member>> rosters) {}

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * {@link IncomingOffers} accepts those that it can lead, and the host transfers them. It has one such {@link TransferBatch} at a time. A
  * peer that is closing, or runs an earlier release, does not answer, and so gets no leaders.
  *
+ * <p>A host runs at most 32 outgoing and 64 incoming transfers. A peer has 2 s to reach the commit index, while the group still accepts
+ * proposals. If the peer declines or the transfer fails, the group {@linkplain TransferBackoff backs off} from that peer. After a failure,
+ * the host's other groups do so too.
+ *
  * <p>The transfers come to an end, whatever each member believes about the others' priorities. The peer compares the priority that it gives
  * itself with the one that the leader gives itself. So each transfer either raises the priority of the group's leader, or keeps it and goes
  * to a host with at least two leaders fewer. The second kind lowers the sum of the squares of the hosts' counts.

@@ -27,19 +27,22 @@ import org.jspecify.annotations.Nullable;
  * priority or balance. A candidate is a voter that {@linkplain PeerHealth#canServe can serve}, and waits for no snapshot. The order is:
  *
  * <ol>
- * <li>those whose logs lag little, because the leader refuses proposals until its successor has the whole log;
+ * <li>those whose logs lag by less than about half an election timeout, because the leader refuses proposals until its successor has the
+ *     whole log;
  * <li>the highest priority;
  * <li>those whose state machines {@linkplain PeerHealth#keepsUp keep up};
  * <li>the longest log (Raft thesis 3.10);
  * <li>the {@link #precedence}.
  * </ol>
  *
+ * <p>A host reports a stalled state machine to its peers after about a second. With more than 100 of them, all its groups count as stalled.
+ *
  * <p>No question wakes the group. Belongs to the node loop.
  */
 public final class NextLeader {
     /**
      * How long a former leader declines offers of the group, unless it gave the group away by an offer. It had a reason to stop leading: a
-     * bad link, a full disk, its coming removal, or a call of the application.
+     * bad link, a full disk, its coming removal, or a call of the application. A restart ends the wait.
      */
     private static final long REST_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -77,7 +80,8 @@ public final class NextLeader {
 
     /**
      * The order in which members campaign when they need not wait for a timeout: those that apply come first. If a report is late, two
-     * members may disagree. At worst, their election timeouts then decide.
+     * members may disagree. At worst, their election timeouts then decide. The order applies to the first election, and after the leader's
+     * process exits. A stalled member can still win with a longer log, after its timeout, or by {@code transferLeadership}.
      */
     public static Comparator<Long> electionOrder(long group, PeerHealth health) {
         return Comparator.comparing((Long member) -> !health.applies(member))

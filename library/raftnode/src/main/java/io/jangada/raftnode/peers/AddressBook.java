@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nothing tells the age of an old entry. So the hints count only once the member is unreachable: the network then tries them too. If
  * both hints agree, they become current. The member's word alone does not, because a proxy may stand between the hosts.
+ * A host with several groups also tries the last four addresses that were replaced since the member's last answer; a restart forgets them.
  *
  * <p>One {@link AddressFile} keeps the book, and whether this member is the only voter of any group. A group whose members never change
  * therefore needs no file.

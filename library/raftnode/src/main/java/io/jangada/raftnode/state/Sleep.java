@@ -17,9 +17,8 @@ import java.util.function.Consumer;
  *
  * <h2>The problem</h2>
  *
- * A <em>host</em> is a process that runs one member each of many Raft groups. By default, every leader sends every follower ten
- * heartbeats per second. With the responses, 10,000 idle groups of three would exchange 400,000 messages per second among the
- * same three hosts. A leader cannot simply fall silent, because its followers could not tell an idle leader from a dead one.
+ * The Raft heartbeats of thousands of idle groups would flood the hosts (ADR 24). But a leader cannot simply fall silent, because
+ * its followers could not tell an idle leader from a dead one.
  *
  * <p>So the hosts detect failures on behalf of all their groups. Two hosts send each other one <em>host heartbeat</em> four times
  * per election timeout. Each host also keeps a table for each peer, with one {@link Row} per shared group:
@@ -84,7 +83,7 @@ import java.util.function.Consumer;
  *
  * This class computes the member's row and applies the rule. {@code OwnRows} passes the row to {@link Heartbeats}, which has one
  * {@code HeartbeatExchange} per peer to send rows and detect silence. Each {@link GroupPart} reports whether it has pending work.
- * {@code GroupLoop} stops and restarts the ticks. ADR 24 records why this design was chosen.
+ * {@code GroupLoop} stops and restarts the ticks.
  *
  * <p>Belongs to the node loop, unless a method says otherwise.
  */
