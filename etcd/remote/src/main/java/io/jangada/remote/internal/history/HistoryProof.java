@@ -37,7 +37,12 @@ import java.util.function.UnaryOperator;
  * the cluster must also have the chain's {@linkplain Identities identity}, and the keys and users of its end. That full comparison reads as
  * much as a restore, but needs no preparation that a crash could prevent. A recorded HashKV would not do: each compaction changes it.
  *
- * <p>Leases are not compared, because they change without a revision. The first round on each connection records them all.
+ * <p>The full comparison also runs if the Raft term or index has fallen, or if the short one cannot decide. That happens if the last
+ * event is a compacted deletion, if a snapshot is ahead of the segments, or if release 0.6.0 or earlier wrote the last revision. The full
+ * comparison needs a snapshot, so a chain without one ends there.
+ *
+ * <p>Leases are not compared, because they change without a revision. The first round on each connection records them all. Users are not
+ * compared if the cluster's auth revision is higher.
  */
 public final class HistoryProof {
     private final Side cluster;

@@ -13,6 +13,9 @@ import java.util.Set;
  *
  * <p>A copy of the disks that is as new as the earlier header, and runs at the same addresses, passes this rule. So does an older copy,
  * or a restored etcd, once its term and its log have caught up. Only the content can expose those.
+ *
+ * <p>Puts alone cannot make a restored etcd catch up, but lease grants can. A single etcd member also passes after {@code
+ * --force-new-cluster}, which keeps all its revisions.
  */
 final class IdentityRule {
     private IdentityRule() {}

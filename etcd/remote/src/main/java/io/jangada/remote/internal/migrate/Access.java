@@ -21,6 +21,9 @@ import java.util.List;
  * <p>One entry in the log of a Jangada cluster, the arbiter, decides a switch. If the target is Jangada, that entry opens it. Otherwise it
  * makes the source a standby. The entry counts only if it names the arbiter's latest attempt. Each attempt has its own fence at the source.
  * So after a {@linkplain #claim claim}, no earlier attempt can succeed any more, and its fence may go.
+ *
+ * <p>If the response to the deciding entry is lost, another claim shows whether it has counted. After the decision, an etcd target gets
+ * its roles back, and its leases are renewed.
  */
 record Access(Move move) {
     /** Begins an attempt to switch, ends all earlier ones, and removes their fences. Returns its number. */

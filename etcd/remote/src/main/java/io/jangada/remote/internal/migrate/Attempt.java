@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * One attempt to switch, up to the decision: it compares both clusters, and closes the source for the last part.
  *
  * <p>A hash of a large store takes longer than the writes may pause. So the attempt compares the hashes first, and from their revision on it
- * compares each event.
+ * compares each event. After it has closed the source, both must agree on the last events, the leases and the users.
  */
 final class Attempt {
     /** A target with less free quota may refuse the next request of a replay. */

@@ -113,7 +113,7 @@ final class EtcdGuard {
         etcd.logIn();
     }
 
-    /** {@code all}, as release 11432c9b guarded an etcd: it took the rights from the roles themselves, and set no mark. */
+    /** {@code all}, as release 0.3.0 guarded an etcd: it took the rights from the roles themselves, and set no mark. */
     static Users withoutWrites(Users all) {
         return all.toBuilder().clearRoles()
                 .addAllRoles(all.getRolesList().stream().map(EtcdGuard::readOnly).toList()).build();

@@ -53,7 +53,7 @@ final class JangadaTarget implements Target {
                 .addAllRuns(move.source().runs())
                 .setCurrentAtMillis(standing.record().getSourceMembers().getCurrentAtMillis())
                 .build();
-        // A cluster with members of release 11432c9b refuses this.
+        // A cluster with members of release 0.3.0 refuses this.
         Calls.unless(Status.Code.FAILED_PRECONDITION,
                 () -> side.change(change().setSourceMembers(members)));
         StandbyState state = side.standby();

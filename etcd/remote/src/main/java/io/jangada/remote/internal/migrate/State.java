@@ -143,7 +143,7 @@ enum State {
         if (from.follows() || isDecided(to, from) || isSwitched(to, from)) {
             return Optional.empty();
         }
-        // Release 11432c9b left no record at an etcd that followed.
+        // Release 0.3.0 left no record at an etcd that followed.
         boolean mayFollow = to.follows() || (from.isFenced() && !to.isJangada() && to.isOpen());
         return Optional.of(from.isFenced() ? CLOSED : FOLLOWING).filter(ignored -> mayFollow);
     }

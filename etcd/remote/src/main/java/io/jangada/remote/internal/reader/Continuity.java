@@ -23,6 +23,22 @@ import org.jspecify.annotations.Nullable;
  * now comes from another member or term. So this class also compares the last events before the longest pauses, and after
  * each election.
  *
+ * <p>etcd's grpc-proxy can hide a restore behind an election. So another term or member is a sign of a rollback if the earlier events are
+ * compacted. After a sign, a backup drops the revisions of its last round. After this sign, it also buffers nothing until DEST is
+ * available, and a move starts over.
+ *
+ * <p>The checks miss these rollbacks:
+ * <ul>
+ * <li>Clients write the compared events again, at the same revisions, but earlier events differ.
+ * <li>The users change as often as before, but differently, and the index is not lower. A backup stores the present users at their next
+ * change.
+ * <li>Behind a proxy, the cluster passes its old revision between two polls, and the second poll fails.
+ * <li>Behind a proxy, the cluster passes and compacts its old revision between two polls, and no key of the {@link Tail} differs. This is
+ * still noticed if the term differs, and grpc-proxy lists itself as the member, which is its default.
+ * <li>Behind a proxy, the cluster returns to exactly its old revision between two polls, and has its old term or has compacted a last
+ * deletion. The next change or snapshot can reveal this.
+ * </ul>
+ *
  * <p>Thread-safe: one lock, which no call to the cluster holds. gRPC's threads add the events, and any thread may confirm them.
  */
 public final class Continuity {

@@ -23,6 +23,10 @@ import java.util.function.Predicate;
  * Decides which member may give a snapshot. Any member sends its state when asked, however old or wrong that is. So the member must first
  * answer a linearizable read, which proves that it has all acknowledged writes. No CORRUPT alarm may name it. And if the snapshot must fit
  * the changes from another member, both must be in one running cluster. Stateless; blocks.
+ *
+ * <p>A copied cluster can have the same leader ID. So the other member needs a different member ID, and the same term and index. A backup
+ * also makes the short comparison with it, and afterwards compares the snapshot's last revision with the source. A copy passes if its
+ * last events are equal or compacted, although its users may differ.
  */
 public final class SnapshotSource {
     /** All members would refuse this user. */

@@ -18,6 +18,9 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * Keeps a write from replacing an object. {@code If-None-Match} does that atomically, but some stores reject the header, and others ignore
  * it. Until the store has proved that it enforces the header, the guard also looks for the object before each attempt. Two writers can
  * then collide only if both look before either write arrives. Thread-safe: its state is atomic.
+ *
+ * <p>A writer that then reads back the other's file stands by, and loses nothing. A later overwrite goes unnoticed, and loses the
+ * revisions that only the first file had. If the first writer appends to its lost file, the checksums break until the next snapshot.
  */
 final class OverwriteGuard {
     private static final ExecutionAttribute<Runnable> LOOKUP = new ExecutionAttribute<>(
