@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link KeyFilter} answers instead. One rule decides when a new filter is built: the look-ups in vain have cost about as much as a
  * scan of all keys. So a store that gets no new keys builds none, and a filter that new or deleted keys have filled is replaced.
+ * The scan runs in the background, so it never delays a start.
  *
  * <p>Invariant: a complete filter has the key of each row, tombstones included. The scan adds the rows of one state, and {@link #written}
  * adds all later ones. After any other write to CURRENT, the caller must call {@link #clear}. Belongs to the apply loop.

@@ -6,7 +6,7 @@ import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
 
 /**
- * The hash by which members compare their histories (etcd: HashKV).
+ * The hash by which members compare their histories (etcd: HashKV). As in etcd, it hashes the key-values, without their links.
  *
  * <p>It covers every change after the compact revision. It covers an older change only if that is
  * the newest of its key at the hashed revision. So the hash does not depend on how many compacted

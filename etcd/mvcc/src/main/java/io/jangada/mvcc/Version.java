@@ -31,7 +31,10 @@ import java.util.zip.CRC32C;
 record Version(Link link, ByteString content) {
     /** The size of the longest header, which has five varints. */
     static final int HEAD_BYTES_MAX = 50;
-    /** The maximum size of a put's row that is stored in full in both HISTORY and CURRENT. */
+    /**
+     * The maximum size of a put's row that is stored in full in both HISTORY and CURRENT. Reads, hashes and the quota do not depend on it,
+     * so a release can change it without migrating data.
+     */
     static final int REPEATED_BYTES_MAX = 512;
     private static final byte IN_HISTORY = 0;
     /** The size of the zero and the length, which replace a long key-value. */

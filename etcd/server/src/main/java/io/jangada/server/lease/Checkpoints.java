@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
  * one term of a leader. Server loop.
  *
  * <p>A lease counts as having a checkpoint from the proposal on, whatever its outcome, until a later removal is committed. Only
- * one entry is in flight at a time, and the log has a leader's own entries in the order of their proposals.
+ * one entry is in flight at a time, and the log has a leader's own entries in the order of their proposals. An entry that stores
+ * checkpoints takes effect only in the term of the leader that proposed it.
  */
 final class Checkpoints {
     /** The number of leases in one entry; each takes at most 19 bytes. */

@@ -23,7 +23,7 @@ public final class ThreadEventLoop implements EventLoop {
     private static final int CHUNK = 1024;
     /**
      * The batch size from which {@link #dealtWith} makes the loop wait for more tasks when it
-     * wakes.
+     * wakes. Callers then run no tasks in place.
      */
     private static final int MANY = 8;
     /** From this batch size on, the loop does not wait. A larger batch would save little, and the other loops and the disk would idle. */

@@ -20,7 +20,7 @@ public final class PeerUrlsFile {
     /**
      * The URLs of all members.
      *
-     * @param index the applied index of the member list that had them, or {@link #INITIAL}
+     * @param index the applied index of the member list that had them, or {@link #INITIAL}. The member takes only newer lists
      */
     public record Content(long index, List<String> urls) {
         /** The index of the URLs that a member begins with. They are newer than any entry that it replays before it has caught up. */

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  * state and its whole log. The new cluster has a new origin, so the other members can never return with their data (ADR 14).
  *
  * <p>One write of the identity decides. Before it, the directory holds the old member. After it, any start finishes the work, with or without
- * the flag. For the starting thread, which it blocks.
+ * the flag. That work also clears any record that the member had lost data. For the starting thread, which it blocks.
  */
 public final class ForcedCluster {
     private static final Logger LOGGER = Loggers.SERVER;

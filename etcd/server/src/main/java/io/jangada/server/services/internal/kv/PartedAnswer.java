@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * its plan to its end, which covers its largest part. So a response that has begun waits only for a reader thread and for its client.
  *
  * <p>The plan is a long read. Each part is a short read, because among the long reads it would wait for a whole scan every time.
+ * The turn has at least 64 KiB, which limits how many views can be open at once.
  *
  * <p>Its steps run on the readers, one at a time. Any thread may release it: a lock keeps the view open during a step.
  */

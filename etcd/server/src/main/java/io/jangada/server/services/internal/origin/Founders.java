@@ -12,6 +12,10 @@ import java.util.stream.Collectors;
  * The random numbers of the members that began a restored or imported cluster, as far as one member knows them. Members connect only once
  * they know a majority of the numbers. Any two majorities share a member, so members of two such clusters know two numbers for it. Immutable.
  *
+ * <p>A restored member draws its number at its first start, and an imported member during the import. Members exchange all numbers that
+ * they know in the handshake. A founder that starts late can still join, since no peer knows a number for it. Imported members may list
+ * different founders: the list that has a majority of its numbers takes precedence.
+ *
  * @param numbers by member ID; 0 for a founder whose number is unknown
  */
 record Founders(Map<Long, Long> numbers) {
