@@ -146,25 +146,25 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
             this.members = List.copyOf(requireNonNull(members, "members"));
         }
 
-        /** Default: 100 ms. */
+        /** Default: 100 ms; at least 1 ms. */
         public Builder tick(Duration value) {
             tick = requireNonNull(value, "tick");
             return this;
         }
 
-        /** Default: 10. */
+        /** Default: 10; greater than {@code heartbeatTicks}, and at most 1,048,576. */
         public Builder electionTimeoutTicks(int value) {
             electionTimeoutTicks = value;
             return this;
         }
 
-        /** Default: 1. */
+        /** Default: 1; at least 1. */
         public Builder heartbeatTicks(int value) {
             heartbeatTicks = value;
             return this;
         }
 
-        /** Default: 100,000. */
+        /** Default: 100,000; at least 1. */
         public Builder snapshotCount(long value) {
             snapshotCount = value;
             return this;
@@ -176,7 +176,7 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
             return this;
         }
 
-        /** Default: 7 s, which is etcd's: 5 s and two election timeouts of 1 s. */
+        /** Default: 7 s, which is etcd's: 5 s and two election timeouts of 1 s. At least one tick. */
         public Builder proposalTimeout(Duration value) {
             proposalTimeout = requireNonNull(value, "proposalTimeout");
             return this;

@@ -189,7 +189,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         if (!table.hasRules() && (command instanceof SessionCommand.Open
                 || command instanceof SessionCommand.Renew
                 || command instanceof SessionCommand.Call)) {
-            table.adoptLimits(); // Release 11432c9b has proposed this entry.
+            table.adoptLimits(); // Release 0.3.0 has proposed this entry.
             setup.configuredTo(id.index());
         }
         return switch (command) {

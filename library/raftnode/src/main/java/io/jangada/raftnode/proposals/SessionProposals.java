@@ -111,7 +111,7 @@ public final class SessionProposals<R> implements GroupPart {
         return OpenCalls.firstNumber(proposals.nextSequence());
     }
 
-    /** Logs the limits for a table that release 11432c9b has written. */
+    /** Logs the limits for a table that release 0.3.0 has written. */
     @Override
     public void tick(long nowTick) {
         if (sessions != null && sessions.hasExpiredByConfiguration() && !hasWarned) {

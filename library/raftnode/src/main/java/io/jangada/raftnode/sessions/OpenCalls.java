@@ -25,7 +25,8 @@ public final class OpenCalls {
 
     /**
      * The number of a session's first call. A cluster that has begun again gives out the IDs of the old sessions again. The random numbers
-     * of their calls tell the two clients of such an ID apart.
+     * of their calls tell the two clients of such an ID apart. The table reports the session as expired to a call whose number is far
+     * from the others. Clients of older releases all start at 1, so it cannot tell them apart.
      */
     public static long firstNumber(long random) {
         return (1L << 61) + (random >>> 3);

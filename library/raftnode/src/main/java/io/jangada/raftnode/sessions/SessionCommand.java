@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public sealed interface SessionCommand {
 
-    /** Marks the bytes that release 11432c9b does not know, so that no command of its time can look like them. */
+    /** Marks the bytes that release 0.3.0 does not know, so that no command of its time can look like them. */
     long MAGIC = 0xf74a_4e47_5345_5353L;
     /** The size of {@link #MAGIC} and the limits. */
     int LIMITS_BYTES = 3 * Long.BYTES + Integer.BYTES;
@@ -43,7 +43,7 @@ public sealed interface SessionCommand {
     record Call(long session, long number, long firstOpen, long millis,
             Bytes body) implements SessionCommand {}
 
-    /** Sets the limits, and then applies an {@link Open} or a {@link Renew}. Release 11432c9b ignores the limits, which come last. */
+    /** Sets the limits, and then applies an {@link Open} or a {@link Renew}. Release 0.3.0 ignores the limits, which come last. */
     record WithLimits(SessionCommand command, SessionLimits limits) implements SessionCommand {}
 
     /** Stands in for a {@link Call} that the operator skips. The table then skips its repetitions too. */

@@ -66,7 +66,7 @@ public final class SessionTable {
     }
 
     private final SessionLimits configured;
-    /** Null until the first entry that needs limits, and in a table of release 11432c9b. */
+    /** Null until the first entry that needs limits, and in a table of release 0.3.0. */
     private @Nullable SessionRules rules;
     /** In the order of their last use; the session that was idle longest comes first. */
     private final LinkedHashMap<Long, Entry> sessions = new LinkedHashMap<>();
@@ -108,7 +108,7 @@ public final class SessionTable {
         change(new SessionRules(logged, true, rules == null ? List.of() : rules.skipped()));
     }
 
-    /** Skips the repetitions of {@code call}, unless release 11432c9b has written the log so far. That release applied them. */
+    /** Skips the repetitions of {@code call}, unless release 0.3.0 has written the log so far. That release applied them. */
     public void skip(SessionCommand.Skipped call) {
         if (rules != null && rules.isLogged()) {
             change(rules.skipping(call));
@@ -129,7 +129,7 @@ public final class SessionTable {
         rules = next;
     }
 
-    /* The rules are stored as the oldest session, which has long expired. So release 11432c9b reads the table, and drops the rules before
+    /* The rules are stored as the oldest session, which has long expired. So release 0.3.0 reads the table, and drops the rules before
      * they could count for its limits. */
     private static Entry asSession(SessionRules rules) {
         Entry stored = new Entry(RULES_ID);

@@ -22,8 +22,13 @@ import java.util.Set;
 
 /**
  * Refuses to start a group whose state machine would misread its commands, because the program has added or removed the sessions. The
- * group's {@link Agreement} decides that. For data without stamps, the log's first entries and the empty files of release 3589b6a5 do.
- * Thread-safe: immutable. The methods block.
+ * group's {@link Agreement} decides that.
+ *
+ * <p>For data without stamps, the first MiB of the log decides, or a marker file of release 0.4.0 in {@code peers}. If neither gives an
+ * answer, the host assumes that the program has not changed. It can thus miss that a group ran without sessions: that MiB may have no
+ * command, or one that looks like a session's.
+ *
+ * <p>Thread-safe: immutable. The methods block.
  */
 public record SessionUse(Disk disk, Path directory, long group) {
 
@@ -75,7 +80,7 @@ public record SessionUse(Disk disk, Path directory, long group) {
                 .toList();
     }
 
-    /* Release 3589b6a5 also recorded a group as bare if a wrapper hid its sessions. So that record proves nothing. */
+    /* Release 0.4.0 also recorded a group as bare if a wrapper hid its sessions. So that record proves nothing. */
     private void checkUnstamped(CommandForm own, StateMachine<?> machine, List<Entry> commands)
             throws IOException {
         Optional<CommandForm> recorded = recorded();
