@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** docs/reference/deletions.md lists each method that deletes stored data, and each class that advises the user to. */
+/** verification/archtest/deletions.md lists each method that deletes stored data, and each class that advises the user to. */
 @Tag("slow")
 class DeletionsPageTest {
     private static final Pattern PRODUCT = Pattern.compile(
@@ -91,7 +91,7 @@ class DeletionsPageTest {
 
     private static List<String[]> rows(String head) throws IOException {
         return Stream
-                .of(Files.readString(Checkout.ROOT.resolve("docs/reference/deletions.md"))
+                .of(Files.readString(Checkout.ROOT.resolve("verification/archtest/deletions.md"))
                         .split("\n\n", -1))
                 .filter(block -> block.startsWith(head)).flatMap(table -> table.lines().skip(2))
                 .map(row -> row.split("\\|", -1)).toList();
