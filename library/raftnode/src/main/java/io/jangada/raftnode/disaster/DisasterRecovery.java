@@ -42,6 +42,7 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
      * <li>The log gets a term of the new generation beside the old entries, with the survivor's own vote.
      * <li>The next start turns those entries into the first snapshot.
      * </ol>
+     * In this order, the uncommitted entries become visible only in the recovered group, never in the old one.
      */
     public void decide(RecoveryPlanner.Plan plan) throws IOException {
         OwnSurvivor survivor = plan.survivor();

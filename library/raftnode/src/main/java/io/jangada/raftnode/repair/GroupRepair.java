@@ -156,13 +156,11 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
                 && !group.status().hasHeardRival()) {
             group.rivalHeard();
             RIVALS_LOGGER.log(group.level(Level.ERROR, "there are two groups of one number"),
-                    "there are two groups of this number, and each acknowledges writes: member {1} leads one"
-                            + " alone, and member {2} leads other members. Choose one side, and export the group"
-                            + " on the other: it has the only copy of its writes. Then destroy this group there,"
-                            + " start it with GroupStart.JOIN and an empty state, and let the leader add those"
-                            + " members group={0,number,#}"
-                            + " hint=\"this is a split brain: two leaders accept writes independently. Decide"
-                            + " which side to keep. Export, destroy and rejoin only on the side that you give up\"",
+                    "there are two groups of this number, and both accept writes (split brain): member {1} leads"
+                            + " a group alone, and member {2} leads other members. Decide which side to keep. On the"
+                            + " side that you give up, export the group, because that side has the only copy of its"
+                            + " writes. Then destroy the group on that side, start it with GroupStart.JOIN and an"
+                            + " empty state, and have the remaining leader add those members group={0,number,#}",
                     group.id(), Long.toHexString(group.memberId()), Long.toHexString(leader.id()));
         }
     }

@@ -71,18 +71,15 @@ public final class LossScope {
         }
     }
 
-    /* Release 3589b6a5 set no mark, and ended a loss if no founder remembered the group. */
+    /* Release 0.4.0 set no mark, and ended a loss if no founder remembered the group. */
     private void restoreWithdrawnLosses() {
         List<StoredGroup> logs = stored.get().stream().filter(log -> log.lastIndex() > 0).toList();
         logs.stream().filter(log -> !hasEntries(log)).forEach(log -> file.add(log.group()));
         if (!logs.isEmpty()) {
             LOGGER.log(Level.WARNING,
-                    "this host has lost data before the upgrade. If one of its groups had moved away from its"
-                            + " founders, the member may have voted before its repair: check that group for lost"
-                            + " writes (docs/upgrading.md)"
-                            + " hint=\"this concerns groups whose initial members (the founders) had been"
-                            + " replaced. The earlier release could let a member of such a group vote although it"
-                            + " had lost data\"");
+                    "this host has lost data before the upgrade. In a group whose initial members had been replaced,"
+                            + " the earlier release could let this member vote before its repair. Check such groups"
+                            + " for lost writes (docs/upgrading.md)");
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The repair of the releases up to 0.5.0 (docs/spec/ReportedGroup.tla). A leader follows it while a member runs such a release, because that
+ * The repair of the releases up to 0.5.0 (docs/spec/Recovery.tla). A leader follows it while a member runs such a release, because that
  * member may lead next. It differs from {@link Rejoin} in three ways:
  *
  * <ul>

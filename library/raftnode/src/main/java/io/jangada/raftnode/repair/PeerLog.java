@@ -10,7 +10,8 @@ import io.jangada.raftnode.protocol.internal.Report;
  * The log that a peer reports in a group, beside the log to which the group has bound that peer (docs/spec/Binding.tla). Immutable.
  *
  * <ul>
- * <li>A log that a {@link Binding} has replaced never counts. Its successor counts only once this member has applied that binding.
+ * <li>A log that a {@link Binding} has replaced never counts, not even for reads, read leases or leadership transfers. Its successor
+ *     counts only once this member has applied that binding. Otherwise the peer could vote twice, once with each disk.
  * <li>A voter does not count while it checks for lost data, or has a loss. It may have voted in a later term, and lost that vote.
  * </ul>
  *

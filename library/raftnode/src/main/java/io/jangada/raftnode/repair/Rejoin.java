@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's side of {@linkplain io.jangada.raftnode.repair a repair}: proposes the demotion, and later the promotion. The
- * member's {@link Binding} shows which of them is next. Belongs to the node loop.
+ * member's {@link Binding} shows which of them is next. The demotion records whether the member was a voter, because the member may lose
+ * its disk again. The promotion waits until the member reports no loss: a voter that cannot vote would halt a group of two. Belongs to the
+ * node loop.
  */
 public final class Rejoin {
     private static final Logger LOGGER = Loggers.named("recovery.Rejoin");

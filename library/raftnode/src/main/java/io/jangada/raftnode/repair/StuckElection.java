@@ -61,8 +61,7 @@ final class StuckElection {
             hasWarned = true;
             LOGGER.log(group.level(Level.ERROR, "nobody can be elected any more"),
                     "nobody can be elected any more: too many voters have lost data" + advice()
-                            + " group={0,number,#} voters={1} in-order={2}"
-                            + " hint=\"in-order counts the voters that have not lost data; they are too few for a majority\"",
+                            + " group={0,number,#} voters={1} voters-with-data={2}",
                     group.id(), conf.voters().size(), intactVoters);
         }
     }

@@ -46,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Enough peers</b> are a majority of the voters, including this member. The remaining voters then get 300 ms more, because one of them
  * may know of a loss. If a voter has named a run that the directory does not remember, this member always waits for its answer.
+ * It asks once it has applied the committed changes of membership. A member that joins first learns the voters from an answer or
+ * a snapshot.
  *
  * <p>Belongs to the node loop; any thread may call the methods that only read.
  */
@@ -187,7 +189,7 @@ public final class VotingRight {
         return state == State.LOST_DATA ? 0 : bindings.ownLogId();
     }
 
-    /** Whether this member has only started without its state. It has lost no promise, so the disk records no loss. */
+    /** Whether this member only lacks its state. It has lost no promise, so the disk records no loss until a leader replaces the log. */
     boolean onlyLacksState() {
         return state == State.LOST_DATA && !losses.has(group);
     }
@@ -383,7 +385,10 @@ public final class VotingRight {
         hasRecovered = false;
     }
 
-    /** Stops voting, because another run had data that this run lacks. */
+    /**
+     * Stops voting, because another run had data that this run lacks. An only voter records the loss too: it raises its term at each
+     * restart, which would hide the loss from its peers.
+     */
     void lost(String why) {
         if (hasRecovered) {
             return;
@@ -401,12 +406,11 @@ public final class VotingRight {
         state = State.LOST_DATA;
         if (wasAlone) {
             log(Level.ERROR,
-                    "member votes alone in a group that has others, and abstains: its data directory was emptied,"
-                            + " or is an older copy; if it is right, and the others are to be given up, stop them"
-                            + " and recover the group on this member, or force a new cluster",
-                    " reason=\"" + why + "\""
-                            + " hint=\"the data directory lists this member as the only voter, but the group has other members, so this"
-                            + " member stops voting. Abandon the other members only if this directory has the correct data\"");
+                    "member votes alone in a group that has others, so it stops voting. Its data directory lists it"
+                            + " as the only voter, and was probably emptied or is an older copy. Abandon the other"
+                            + " members only if this directory has the correct data. To do so, stop them, and then"
+                            + " recover the group on this member or force a new cluster",
+                    " reason=\"" + why + "\"");
         } else {
             logLoss(why);
         }

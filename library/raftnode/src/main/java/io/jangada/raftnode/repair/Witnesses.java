@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Knows which run of this member each peer has recorded, and judges what that proves (docs/spec/Witness.tla). A run that the directory
+ * Knows which run of this member each peer has recorded, and decides what that proves (docs/spec/Witness.tla). A run that the directory
  * does not remember proves a loss, unless the peer has lost data itself. Belongs to the node loop, unless a method says otherwise.
  */
 public final class Witnesses {

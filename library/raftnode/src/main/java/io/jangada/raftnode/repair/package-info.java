@@ -16,8 +16,9 @@
  * re-admitted it through the log. In the example, the group has no leader until A returns, and entry 80 survives.
  *
  * <h2>Detecting the loss</h2>
- * The log finds corruption by its checksums. But an empty disk looks like a new member, and an older copy looks like a member
- * that was down for a while. Only the peers can tell the difference, so a member asks them after <em>every</em> start:
+ * The log finds corruption by its checksums. That counts as a loss, because the corrupt part may hold promises. But an empty disk
+ * looks like a new member, and an older copy looks like a member that was down for a while. Only the peers can tell the
+ * difference, so a member asks them after <em>every</em> start:
  * <ol>
  * <li>At each start, the member stores a new <em>run</em> in its data directory: a start counter and a random number.
  * <li>It reports that run to its peers, and does not vote yet. A peer responds with the run that it has recorded for the member,
@@ -27,10 +28,10 @@
  * <li>Otherwise the peer records the new run durably, and its response counts. The member starts to vote once a majority of the
  *     voters, itself included, has responded, and the rest have responded too or had another 300 ms ({@link VotingRight}).
  * </ol>
- * One peer's evidence is enough, even if it arrives later, and a member exchanges votes only with peers that have responded. The
- * exception is a peer that has lost data itself: it may be running on the wrong directory, so the run that it remembers proves
- * nothing ({@link Witnesses}). All groups of a process share one disk, so a loss applies to all of them. It also applies to groups
- * that start there later, unless they are known to be new ({@link LossScope}).
+ * One peer's evidence is enough, even if it arrives later. The exception is a peer that has lost data itself: it may be running
+ * on the wrong directory, so the run that it remembers proves nothing ({@link Witnesses}). A member exchanges votes only with peers
+ * that have responded, because the majority may have consisted of former members. All groups of a process share one disk, so a
+ * loss applies to all of them, and to groups that start there later ({@link LossScope}).
  *
  * <h2>The repair</h2>
  * The group treats B's old log and B's new log as two different servers, and replaces one with the other by two ordinary
@@ -49,26 +50,18 @@
  * </ol>
  * The binding is replicated, so a new leader continues the repair where the old one stopped.
  *
- * <h2>What cannot be repaired</h2>
- * A repair needs a leader, and a quorum without the member that lost data. A group of three needs both other members, and a
- * group of one or two cannot repair itself. If too many voters have lost data, the group halts and keeps what is left, until an
- * operator recovers it ({@code StuckElection} logs that). Two members that both start without their volumes may elect a leader
- * and write entries of their own. Those entries could pass for the real group's, so such a member is stopped instead of repaired
- * ({@link StrayLogs}).
+ * <p>A member stores the commit index together with its entries. So if it has stored a promotion, it knows even after a restart
+ * that the demotion is committed. Vote responses carry the commit index too, or a candidate that has missed a change would keep
+ * asking the wrong voters.
  *
- * <h2>What is not detected</h2>
- * Detection needs a reachable peer that remembers more than the disk does. The main gaps are:
- * <ul>
- * <li>Only peers that know nothing of the lost data respond, for example because a majority was wiped at once. Waiting for all
- *     peers would narrow this gap, but then no member could restart and vote while another one is down.
- * <li>The loss is very recent. Only the leader sees acknowledgements. Other peers learn a member's term and commit index once a
- *     second, and save them every ten seconds.
- * <li>A member that believes it is the only voter has nobody to ask, and votes at once.
- * <li>A virtual machine that is restored together with its memory does not restart, so it asks nobody.
- * </ul>
+ * <h2>Limits and models</h2>
+ * Detection needs a reachable peer that remembers more than the disk does, and a repair needs a quorum without the member. If too
+ * many voters have lost data, the group halts ({@code StuckElection}). A member that may have written another history is stopped
+ * instead of repaired ({@link StrayLogs}). docs/internals/recovery.md lists all limits, and ADR 5 has the alternatives.
+ * {@code LogStart} explains when a member with an empty disk may bootstrap a new group.
  *
- * <p>ADR 5 has the full list, and the alternatives. docs/internals/recovery.md has the rules for rare cases, and links to their
- * TLA+ models. {@code LogStart} explains when a member with an empty disk may bootstrap a new group.
+ * <p>In docs/spec, Recovery.tla models the detection, Binding.tla and BindingLiveness.tla the repair, and Promotion.tla the
+ * catch-up. The classes name the other models. A model lists its rules, and the model checker finds a failure without any one of them.
  */
 @NullMarked
 package io.jangada.raftnode.repair;
