@@ -27,6 +27,10 @@ final class Markdown {
         return text.isEmpty() ? "" : "`" + text + "`";
     }
 
+    static String firstSentence(String text) {
+        return text.split("(?<=\\.) ", 2)[0];
+    }
+
     /** Puts a help text into one line, and escapes what Markdown would read as a tag or as emphasis. */
     static String plain(String text) {
         return text.strip().replaceAll("\\s+", " ").replaceAll("[<*\\\\]|\\b_", "\\\\$0");

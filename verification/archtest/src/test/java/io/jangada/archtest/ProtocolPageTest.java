@@ -7,14 +7,13 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.wire.internal.MessageTable;
 import io.jangada.server.internal.protocol.ServerQuestion;
 import java.io.IOException;
-import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compares docs/internals/protocol.md with the tables of tags, and those with their sealed types. */
+/** Compares the tables of tags with their sealed types, and docs/internals/protocol.md with the kinds of frames. */
 class ProtocolPageTest {
     private static final Path PAGE = Path.of("../../docs/internals/protocol.md");
 
@@ -27,35 +26,12 @@ class ProtocolPageTest {
     }
 
     @Test
-    void thePageHasARowForEachMessage() throws IOException {
-        assertRows(rows("| message | from, to |"), PeerMessage.Tags.TABLE);
-    }
-
-    @Test
-    void thePageHasARowForEachQuestionOfTheServer() throws IOException {
-        assertRows(rows("| question | from, to |"), ServerQuestion.Tags.TABLE);
-    }
-
-    @Test
-    void thePageHasARowForEachFieldOfAnIntroduction() throws IOException {
-        assertThat(rows("| field |").stream().map(List::getFirst)).containsExactlyElementsOf(
-                Stream.of(PeerMessage.Introduction.class.getRecordComponents())
-                        .map(RecordComponent::getName).toList());
-    }
-
-    @Test
     void thePageNamesEachKindOfFrame() throws IOException, ClassNotFoundException {
         Object[] kinds = Class.forName("io.jangada.network.tcp.FrameKind").getEnumConstants();
         assertThat(
                 rows("| frames |").stream().flatMap(row -> Stream.of(row.getFirst().split(", "))))
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(kinds).map(Object::toString).toList());
-    }
-
-    private static void assertRows(List<List<String>> rows, MessageTable<?> table) {
-        assertThat(rows.stream().map(List::getFirst)).containsExactlyElementsOf(
-                table.kinds().stream().map(kind -> kind.type().getSimpleName()).toList());
-        assertThat(rows).allSatisfy(row -> assertThat(row).hasSize(3).doesNotContain(""));
     }
 
     private static List<List<String>> rows(String header) throws IOException {

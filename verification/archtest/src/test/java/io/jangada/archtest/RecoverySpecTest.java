@@ -316,7 +316,7 @@ class RecoverySpecTest {
                 .contains("Invariant " + broken + " is violated");
     }
 
-    /** ADR 5 lists this limit. */
+    /** recovery.md lists this limit. */
     @Test
     void outsiderRevealsNoStrayLogOfAJoinerThatHasMetAllVoters() throws Exception {
         assertThat(check("StrayLogs",

@@ -40,6 +40,21 @@ class ReferenceTest {
     }
 
     @Test
+    void theTableOfHealthChecksIsCurrent() throws IOException {
+        assertCurrent("docs/server/monitoring.md", ChecksReference.text());
+    }
+
+    @Test
+    void thePageOfAlertsIsCurrent() throws IOException {
+        assertCurrent("docs/reference/alerts.md", AlertsReference.text());
+    }
+
+    @Test
+    void thePageOfPackagesIsCurrent() throws IOException {
+        assertCurrent("docs/reference/packages.md", PackagesReference.text());
+    }
+
+    @Test
     void theTableOfReleasesIsCurrent() throws IOException {
         assertCurrent("docs/upgrading.md",
                 Markdown.table(List.of("release", "commit", "cluster version"),

@@ -18,18 +18,33 @@ final class TagsReference {
     static String text() throws ReflectiveOperationException {
         String retired = PeerMessage.Tags.RETIRED.stream().sorted().map(String::valueOf)
                 .collect(Collectors.joining(", ", "The tags ", " are retired.\n\n"));
-        return Markdown.section("Control messages", table(PeerMessage.Tags.TABLE) + retired)
-                + Markdown.section("Requests between servers", table(ServerQuestion.Tags.TABLE))
+        return Markdown.section("Control messages",
+                table(PeerMessage.Tags.TABLE, Javadoc.of("library/raftnode", PeerMessage.class))
+                        + retired)
+                + Markdown.section("Requests between servers",
+                        table(ServerQuestion.Tags.TABLE,
+                                Javadoc.of("etcd/server", ServerQuestion.class)))
                 + Markdown.section("Frames between members", frames())
                 + Markdown.section("Library client messages",
                         table((MessageTable<?>) field(Frames.class, "TABLE").get(null)));
     }
 
     private static String table(MessageTable<?> table) {
-        return Markdown.table(List.of("tag", "message", "since", "fields"), table.kinds().stream()
-                .map(kind -> List.of(String.valueOf(kind.tag()),
-                        Markdown.code(kind.type().getSimpleName()),
-                        kind.since().name().substring(1), fields(kind.type()))));
+        return Markdown.table(List.of("tag", "message", "since", "fields"),
+                table.kinds().stream().map(TagsReference::row));
+    }
+
+    private static String table(MessageTable<?> table, Javadoc source) {
+        return Markdown.table(List.of("tag", "message", "since", "fields", "purpose"),
+                table.kinds().stream().map(kind -> Stream.concat(row(kind).stream(),
+                        source.paragraphs("record " + kind.type().getSimpleName() + "\\(").stream()
+                                .limit(1))
+                        .toList()));
+    }
+
+    private static List<String> row(MessageTable.Kind<?> kind) {
+        return List.of(String.valueOf(kind.tag()), Markdown.code(kind.type().getSimpleName()),
+                kind.since().name().substring(1), fields(kind.type()));
     }
 
     private static String fields(Class<?> message) {

@@ -20,8 +20,8 @@ import java.util.Set;
  * The body of a question that one server asks another with {@code RaftHost.ask}. The server is an application of the library, which knows
  * nothing of leases or the console. So these bodies are no kinds of the library's {@code PeerMessage}, but they follow its rules. Immutable.
  *
- * <p>To add a question, add a record and its row in {@link Tags}, a case in {@link ServerQuestionHandler}, and a row in docs/internals/protocol.md.
- * An older server does not answer it.
+ * <p>To add a question, add a record and its row in {@link Tags}, and a case in {@link ServerQuestionHandler}. An older server does not
+ * answer it.
  */
 public sealed interface ServerQuestion {
     /** The tag of each kind, and the first version that knows it. */
@@ -59,7 +59,7 @@ public sealed interface ServerQuestion {
     /** A {@code LeaderQuestion} on the wire; its answer is a {@code LeaderAnswer}. Those two types are released, and take no new kinds. */
     sealed interface ForLeader extends ServerQuestion {}
 
-    /** Renews a lease. */
+    /** Forwards {@code LeaseKeepAlive} to the leader. */
     record RenewLease(long lease) implements ForLeader {
         @Override
         public void write(FieldWriter out) {
@@ -67,7 +67,7 @@ public sealed interface ServerQuestion {
         }
     }
 
-    /** Asks for the remaining time of a lease. */
+    /** Forwards {@code LeaseTimeToLive} to the leader. */
     record LeaseTimeLeft(long lease) implements ForLeader {
         @Override
         public void write(FieldWriter out) {
@@ -75,7 +75,7 @@ public sealed interface ServerQuestion {
         }
     }
 
-    /** Removes a member from the cluster. */
+    /** Forwards {@code MemberRemove} to the leader. */
     record RemoveMember(long id) implements ForLeader {
         @Override
         public void write(FieldWriter out) {
@@ -83,7 +83,7 @@ public sealed interface ServerQuestion {
         }
     }
 
-    /** Makes a learner a voter. */
+    /** Forwards {@code MemberPromote} to the leader. */
     record PromoteMember(long id) implements ForLeader {
         @Override
         public void write(FieldWriter out) {
@@ -91,7 +91,7 @@ public sealed interface ServerQuestion {
         }
     }
 
-    /** Adds a member with this ID, these peer URLs and this role. */
+    /** Forwards {@code MemberAdd} to the leader. */
     record AddMember(Member member) implements ForLeader {
         @Override
         public void write(FieldWriter out) {
@@ -99,7 +99,7 @@ public sealed interface ServerQuestion {
         }
     }
 
-    /** Replaces a member's peer URLs. */
+    /** Forwards {@code MemberUpdate} to the leader. */
     record UpdateMember(Member member) implements ForLeader {
         @Override
         public void write(FieldWriter out) {
@@ -108,7 +108,9 @@ public sealed interface ServerQuestion {
     }
 
     /**
-     * Asks for the steps that the receiver has recorded of one request. {@link PeerSteps} encodes the answer.
+     * Asks a peer for its steps of a traced request.
+     *
+     * <p>{@link PeerSteps} encodes the answer. Add no field: a member of version 2 would not answer.
      *
      * @param isRead whether the request is a read; otherwise it is a proposal
      * @param at the number of the read, or the index of the entry
@@ -125,13 +127,21 @@ public sealed interface ServerQuestion {
         }
     }
 
-    /** Asks for the figures that the console shows of the receiver. The answer is a JSON object. */
+    /**
+     * Asks a peer for its figures in the console.
+     *
+     * <p>The answer is a JSON object. Add no field: a member of version 2 would not answer.
+     */
     record Figures() implements ServerQuestion {
         @Override
         public void write(FieldWriter out) {}
     }
 
-    /** Asks for the receiver's steps in the latest elections. The answer is a JSON array of {@code ElectionStep}s. */
+    /**
+     * Asks a voter for its steps in the latest elections.
+     *
+     * <p>The answer is a JSON array of {@code ElectionStep}s.
+     */
     record ElectionSteps() implements ServerQuestion {
         @Override
         public void write(FieldWriter out) {}

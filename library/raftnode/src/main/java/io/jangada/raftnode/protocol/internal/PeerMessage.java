@@ -25,12 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A message from one member to another, beside Raft's own. docs/internals/protocol.md says who sends each kind, and when. Any message may be lost.
- * Immutable.
+ * A message from one member to another, beside Raft's own (docs/internals/protocol.md). Any message may be lost. Immutable.
  *
  * <p><b>A new kind of message goes here:</b> add a record and its row in {@link Tags}. The compiler then asks for its case in
- * {@code PeerMessageHandler}, and a test asks for its row on the page. Older members ignore it. They also ignore a new field at the end of a
- * message; read such a field only if {@link FieldReader#hasMore}.
+ * {@code PeerMessageHandler}, and the first paragraph of its comment goes into the reference. Older members ignore it. They also ignore
+ * a new field at the end of a message; read such a field only if {@link FieldReader#hasMore}.
  *
  * <p>Raft's {@code Message} takes no new kinds: it mirrors etcd's raftpb, and programs switch over it. The network is a layer below, and
  * carries each of these messages as one {@linkplain Network#sendNote note}. The application is a layer above, and owns the body of a
@@ -91,19 +90,24 @@ public sealed interface PeerMessage {
     void write(FieldWriter out);
 
     /**
-     * The sender's state. It is the first message on each connection, and the sender repeats it at least once a second.
+     * A member reports its state to each peer.
      *
-     * @param report the sender's run and logs, for recovery
+     * <p>It is the first message on each connection, and the sender repeats it at least once a second.
+     *
+     * @param report the sender's run and logs, by which the peers detect a data loss or a removal
      * @param addresses where the sender listens; empty if it does not know that yet
      * @param programVersion see {@code RaftHostBuilder.version}
-     * @param fullDisks the groups for which the sender's disk is full; since version 2
-     * @param wallMillis the sender's time of day; 0 before version 2
-     * @param skips the entries that the sender has skipped; since version 2
-     * @param keepsUp whether none of the sender's state machines lags; false before version 3
-     * @param isLazy whether the sender is lazy in all its groups; false before version 3
+     * @param fullDisks the groups for which the sender's disk is full. A leader sends it no entries while the others can commit;
+     *     since version 2
+     * @param wallMillis the sender's time of day, for {@code PeerClocks}; 0 before version 2
+     * @param skips the entries that the sender has skipped, for {@code PeerSkips}; since version 2
+     * @param keepsUp whether none of the sender's state machines lags, which makes it a preferred leader; false before version 3
+     * @param isLazy whether the sender is lazy in all its groups, so that leaders delay its commit notices; false before version 3
      * @param knowsManyGroups whether the sender handles the messages of version 3; false before that version
-     * @param stalls the sender's parts that make no progress; since version 4
-     * @param takesChanges whether the sender handles {@link ChangeWanted}; false before version 5
+     * @param stalls the sender's parts that make no progress, and whether it is closing; since version 4, and with single groups since
+     *     version 5
+     * @param takesChanges whether the sender handles {@link ChangeWanted}; false before version 5. The followers of a leader that does not
+     *     refuse changes with {@code NOT_LEADER}
      * @param protocolVersion the {@linkplain ProtocolVersion#number number} of the sender's version; 0 before version 6
      */
     record Introduction(Report report, List<HostPort> addresses, int programVersion,
@@ -186,7 +190,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The answer to a {@link Report}: the sender's record of the receiver. The receiver compares it with its own disk.
+     * A peer tells a member what it has recorded of that member, which then checks its own disk for a loss.
+     *
+     * <p>The peer answers a {@link Report} if the member asks, seems to have lost data, or must learn how far its repair is.
      *
      * @param known the receiver's run that the sender has recorded; {@link Run#NONE} if there is none
      * @param isAlive whether {@code known} is another run than the report's, and the sender has heard from it in the last three seconds
@@ -249,7 +255,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A report about the shared groups that have changed. The sender repeats a page until it has the {@link PageAnswer}.
+     * A host with several groups reports the shared groups that have changed.
+     *
+     * <p>The sender repeats a page until it has the {@link PageAnswer}.
      *
      * @param number counts the pages of this run for this receiver, from 1
      * @param first the pages from this number on cover all shared groups
@@ -283,7 +291,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The sender has the {@link ReportPage} with this {@code number} of the receiver's {@code run}.
+     * A peer confirms a {@link ReportPage}.
+     *
+     * <p>The page has this {@code number}, and belongs to the receiver's {@code run}.
      *
      * @param lacksPages whether the sender lacks earlier pages; the receiver then reports all shared groups again
      */
@@ -300,14 +310,20 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** The receiver's introduction leaves its groups to pages, and the sender lacks some of those. */
+    /**
+     * A peer that lacks pages, for example after its restart, asks a host for all of them.
+     *
+     * <p>It answers an introduction that leaves the host's groups to pages.
+     */
     record PagesWanted() implements PeerMessage {
         @Override
         public void write(FieldWriter out) {}
     }
 
     /**
-     * The sender has not appended these forwarded proposals, and never will. If this message is lost, the proposals time out.
+     * A member tells a proposer that it has dropped these forwarded proposals.
+     *
+     * <p>The sender will never append them. If this message is lost, the proposals time out.
      *
      * @param sequences the receiver's sequence numbers of the proposals; at most {@link #SEQUENCES_MAX}
      */
@@ -332,7 +348,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The sender is alive. This message stands for the heartbeats of all groups that the two hosts share.
+     * A host shows that it is alive, for all groups that it shares with the receiver.
+     *
+     * <p>Two hosts exchange it if either runs several groups: four times per election timeout, and whenever the sender's table changes.
      *
      * @param intervalNanos how often the sender sends and expects this message
      * @param isStalled whether the sender holds back changes, because it does not hear the receiver
@@ -355,7 +373,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The receiver was removed from {@code group}. The sender repeats this while the receiver reports a log of that group.
+     * A peer tells a member that it was removed from a group.
+     *
+     * <p>The sender repeats this while the receiver reports a log of that group.
      *
      * @param index an index at which the receiver is no member; 0 before version 3
      */
@@ -374,7 +394,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The sender leads some groups, and asks which of them the receiver would take. Without groups, it only asks for the receiver's count.
+     * A leader asks a possible successor which groups it would take.
+     *
+     * <p>Once a second, it sends an offer without groups, which only asks how many groups the receiver leads.
      *
      * @param number the sender's number for this offer
      * @param leaderCount how many groups the sender leads
@@ -404,7 +426,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The answer to a {@link LeaderOffer}. An offered group that is in neither set may be offered again at once.
+     * The possible successor answers a {@link LeaderOffer}.
+     *
+     * <p>An offered group that is in neither set may be offered again at once. A host that is closing does not answer.
      *
      * @param number the offer's number
      * @param leaderCount how many groups the sender leads or has accepted
@@ -433,7 +457,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A question from the sender's application to the receiver's: see {@code RaftHost.ask}.
+     * An application sends its own request to a peer, with {@code RaftHost.ask}.
      *
      * @param number the sender's number for this question
      * @param body the application's bytes, which the library never reads; at most {@link #BODY_BYTES_MAX}
@@ -452,7 +476,11 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** The answer to the {@link Question}, or to another message, with this {@code number}. Its body has the same limit. */
+    /**
+     * A peer answers a request that has the same {@code number}.
+     *
+     * <p>Its body has the same limit as that of a {@link Question}.
+     */
     record Answer(long number, Bytes body) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {
@@ -464,7 +492,13 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Asks for the checksum of the receiver's state after {@code index}. The {@link Answer} has it in 64 bits, or is empty. */
+    /**
+     * A member asks the others for a checksum of their state, to detect divergence.
+     *
+     * <p>The {@link Answer} has the checksum after {@code index} in 64 bits, or is empty. Index 0 asks about the group's initial state. The
+     * answer then has 64 bits of that state's SHA-256, and the group's range of terms, because a destroyed group and its replacement can
+     * have the same ID.
+     */
     record ChecksumWanted(long number, long group, long index,
             int programVersion) implements PeerMessage {
         @Override
@@ -474,8 +508,10 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Asks for the receiver's last entry. The {@link Answer} has its ID, or is empty if the receiver does not run the group. Since version 6,
-     * three fields follow: whether the receiver was removed while the sender was a member, its commit index, and whether it has lost data.
+     * A survivor that plans a disaster recovery asks where each peer's log ends.
+     *
+     * <p>The {@link Answer} has the ID of the last entry, or is empty if the receiver does not run the group. Since version 6, three fields
+     * follow: whether the receiver was removed while the sender was a member, its commit index, and whether it has lost data.
      */
     record LogEndWanted(long number, long group) implements PeerMessage {
         @Override
@@ -485,7 +521,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Asks what a host knows of a group's past. The {@link Answer} has a {@link GroupHistory}, or is empty if that host is silent.
+     * A host asks all known hosts whether a group has ever run, before an operator declares it new.
+     *
+     * <p>The {@link Answer} has a {@link GroupHistory}, or is empty if that host is silent.
      *
      * @param route empty if the receiver answers; otherwise it relays the question along these hosts, and the last one answers
      */
@@ -502,8 +540,10 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Tells the receiver's {@code run} that an operator has declared the group new whose log begins after {@code first}. The {@link Answer} is
-     * empty if the receiver has restarted, or does not run the group.
+     * A host tells the waiting founders that an operator has declared their group new.
+     *
+     * <p>The message is for the receiver's {@code run}, and for the group whose log begins after {@code first}. The {@link Answer} is empty
+     * if the receiver has restarted, or does not run the group.
      */
     record DeclaredNew(long number, long group, EntryId first, Run run) implements PeerMessage {
         @Override
@@ -512,7 +552,11 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Asks the leader to make a change. A receiver that does not lead refuses it. The {@link Answer} has a {@link ChangeAnswer}. */
+    /**
+     * A follower forwards a membership change to the leader.
+     *
+     * <p>It never repeats the message. A receiver that does not lead refuses it. The {@link Answer} has a {@link ChangeAnswer}.
+     */
     record ChangeWanted(long number, long group, ChangeRequest change) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {
@@ -521,7 +565,10 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A survivor has recovered {@code group}. The sender need not have that group.
+     * A host announces a disaster recovery, so that the group's old members stop.
+     *
+     * <p>The sender need not have that group. It repeats the message until the peer confirms it, and whenever a peer asks about the group,
+     * or runs another generation of it.
      *
      * @param term a term of the highest recovered generation
      * @param lineage all recoveries that the sender knows; before version 5, only the one that {@code term} tells
@@ -540,7 +587,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** The answer to {@link Superseded}: the sender's {@code run} now knows {@code lineage}. */
+    /** A peer confirms {@link Superseded}, and lists the recoveries that its {@code run} now knows. */
     record LineageKnown(Run run, long group, Lineage lineage) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {
