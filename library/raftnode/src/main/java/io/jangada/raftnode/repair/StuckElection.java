@@ -61,7 +61,8 @@ final class StuckElection {
             hasWarned = true;
             LOGGER.log(group.level(Level.ERROR, "nobody can be elected any more"),
                     "nobody can be elected any more: too many voters have lost data" + advice()
-                            + " group={0,number,#} voters={1} voters-with-data={2}",
+                            + " group={0,number,#} voters={1} in-order={2}"
+                            + " hint=\"in-order is the number of voters that still have their data\"",
                     group.id(), conf.voters().size(), intactVoters);
         }
     }
