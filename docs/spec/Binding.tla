@@ -1,6 +1,6 @@
 ------------------------------- MODULE Binding -------------------------------
 (*
-A repair binds a member to its new log: docs/internals/recovery.md says the same in words.
+A repair binds a member to its new log.
 
 Several processes run as the member A, each on a disk of its own. Any of them may act at any time, and any link may be cut. So the model
 covers a replaced process that returns, a start on an empty directory and then on the true one, and a second wipe during a repair.

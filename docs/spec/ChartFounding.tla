@@ -1,6 +1,6 @@
 --------------------------- MODULE ChartFounding ---------------------------
 (*
-When a pod of the Helm chart founds a cluster: ADR 41 says the same in words.
+When a pod of the Helm chart founds a cluster (ADR 41).
 
 An operator changes the number of pods, and deletes pods and claims, at any time. Zero pods stand for an uninstalled release.
 A pod with an empty volume reads the claims, proposes a cluster, and asks the other pods one by one.

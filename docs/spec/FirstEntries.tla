@@ -1,6 +1,6 @@
 ----------------------------- MODULE FirstEntries -----------------------------
 (*
-Where a log without entries gets its members: docs/internals/recovery.md says the same in words.
+Where a log without entries gets its members.
 
 No entry names the founders, and a change names only the voter that comes or goes. So a member that replays the log builds on the list in
 its own configuration, which may be any list.

@@ -1,6 +1,6 @@
 ------------------------------ MODULE FirstVotes ------------------------------
 (*
-The first election among founders whose configurations name different members: docs/internals/recovery.md says the same in words.
+The first election among founders whose configurations name different members.
 
 A founder asks each peer once, after its own start. A peer that has not started names no members. So of two founders, only the later one
 surely knows that their lists differ.

@@ -1,6 +1,6 @@
 ------------------------------ MODULE Founding ------------------------------
 (*
-Who founds a group, and in which generation: ADR 38 says the same in words.
+Who founds a group, and in which generation (ADR 38).
 
 A program creates a group, destroys it on any host at any time, and creates or joins it again. A member that joins names only itself, and
 the program may restart it with NEW and that list.

@@ -1,6 +1,6 @@
 ------------------------------ MODULE LossScope ------------------------------
 (*
-Which groups a loss of data covers, on hosts that live long: docs/internals/recovery.md says the same in words.
+Which groups a loss of data covers, on hosts that live long.
 
 Groups move away from their founders, split, and are created after a loss. Disks are replaced in turn, and a program may start any group
 with its first configuration at any time. Binding.tla has the elections and the repair of one group in detail.
@@ -18,8 +18,8 @@ The guards. Without any one of them TLC finds a leader that lacks a committed en
 What the model leaves out:
   - An election and the commit of one entry are one step. So each log is a prefix of the committed entries, and a number stands for it.
   - One host at a time has a loss that it has not noticed. Each peer that runs one of its groups knows its earlier run, and it votes
-    alone in no group meanwhile. ADR 5 lists the losses that go unnoticed otherwise.
-  - The program spares a group in which the disk shows an only voter, until a peer of that group proves the loss. ADR 5 lists that too.
+    alone in no group meanwhile. recovery.md lists the losses that go unnoticed otherwise.
+  - The program spares a group in which the disk shows an only voter, until a peer of that group proves the loss. That is listed too.
   - Generations: each counts as a group of its own. RecoveryInPlace.tla keeps them apart.
 *)
 EXTENDS Integers, Sequences, FiniteSets, TLC

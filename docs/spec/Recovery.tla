@@ -1,6 +1,6 @@
 ------------------------------- MODULE Recovery -------------------------------
 (*
-Changes of membership, and how a member detects that it has lost data: docs/internals/recovery.md says the same in words.
+Changes of membership, and how a member detects that it has lost data.
 
 The repair here is that of the class OlderRepair, which a leader follows while a member runs 0.5.0 or an earlier release. Its promotion
 ends the loss, and it binds no log. Binding.tla has the repair among later releases.

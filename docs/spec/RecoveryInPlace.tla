@@ -1,6 +1,6 @@
 ---------------------------- MODULE RecoveryInPlace ----------------------------
 (*
-One survivor goes on with a group that has lost its majority: docs/library/disasters.md and ADR 30 say the same in words.
+One survivor goes on with a group that has lost its majority (docs/library/disasters.md and ADR 30).
 
 The missing members may only be cut off. They then go on electing leaders and acknowledging writes, until they hear of the recovery. The
 recovered group may move. The operator may recover the group again, with or without knowing of the first recovery. Programs destroy the

@@ -1,6 +1,6 @@
 ------------------------------ MODULE StrayLogs ------------------------------
 (*
-No repair continues a log from another history: docs/internals/recovery.md says the same in words.
+No repair continues a log from another history.
 
 A majority starts on the wrong directories, elects a leader, and writes. Those entries have the terms of the true ones, so Raft cannot
 tell them apart. Some members then return to their true directories, and offer to repair the others.
@@ -119,7 +119,7 @@ Spec == Init /\ [][Next]_vars
 
 MayBeContinued(m) == isStray[m] /\ wrong[m].hasLoss /\ ~wrong[m].isMarked /\ \E p \in running : wrong[m].known[p] = "true"
 
-\* TLC refutes this for copies: they have met all peers. ADR 5 lists that as an undetected loss.
+\* TLC refutes this for copies: they have met all peers. recovery.md lists that as an undetected loss.
 \* It also refutes it for a joiner that has met all voters, if an outsider gives the proof. That joiner sees what a reinstalled host sees.
 NoStrayLogIsContinued == \A m \in Late : ~MayBeContinued(m)
 

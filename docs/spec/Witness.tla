@@ -1,6 +1,6 @@
 ------------------------------- MODULE Witness -------------------------------
 (*
-A false loss is undone: docs/internals/recovery.md says the same in words.
+A false loss is undone.
 
 Members start once before their volumes are mounted, or without the storage of their state machines. Then they start with all their data.
 Some then repeat the start without the volume, and find the wrong directory as they left it.

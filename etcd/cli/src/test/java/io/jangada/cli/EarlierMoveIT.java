@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** This build finishes the moves that release 11432c9b has begun, with that release's member and after its upgrade. */
+/** This build finishes the moves that release 0.3.0 has begun, with that release's member and after its upgrade. */
 @Tag("thorough")
 @Tag("moves")
 class EarlierMoveIT {

@@ -31,8 +31,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * An application with many groups, half of them with sessions, for {@link GroupsUpgradeIT}. It uses only the API of 11432c9b. It answers each line of its input with
- * one line, and closes its host at the end of the input.
+ * An application with many groups, half of them with sessions, for {@link GroupsUpgradeIT}. It uses only the API of 0.3.0. It
+ * answers each line of its input with one line, and closes its host at the end of the input.
  */
 final class GroupsProgram {
     static final int GROUP_COUNT = 12;

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * <p>The steps avoid two faults of the first two releases that no later release can repair. Both end members with a small heap:
  * <ul>
- * <li>Such a release admits requests that need more memory. It looks only at its own heap, and 33288d1e also counts too little for long keys.
+ * <li>Such a release admits requests that need more memory. It looks only at its own heap, and 0.2.0 also counts too little for long keys.
  * <li>It holds all entries that it has not applied in memory. So it cannot catch up with the bulk from an empty disk.
  * </ul>
  */

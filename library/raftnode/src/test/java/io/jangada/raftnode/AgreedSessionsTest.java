@@ -212,7 +212,7 @@ class AgreedSessionsTest {
         return program;
     }
 
-    /** A group that only stores commands, and the empty {@code file} of release 3589b6a5 on member 1. */
+    /** A group that only stores commands, and the empty {@code file} of release 0.4.0 on member 1. */
     private static Program ofEarlierRelease(String file) throws IOException {
         Program program = program(false).start(1, 2, 3);
         program.cluster.disk(1).create(Path.of("/member/peers", file)).close();

@@ -104,7 +104,7 @@ class ChangedProgramTest {
         assertThat(later.missing()).isEmpty();
     }
 
-    /* Release 11432c9b has no rows for the limits. */
+    /* Release 0.3.0 has no rows for the limits. */
     private static void stopWithoutLimits(Program program, long id) throws IOException {
         program.cluster.result(program.node(id).takeSnapshot());
         program.hosts.stop(id, 1);

@@ -91,7 +91,7 @@ final class Program {
         return ((ProposalResult.Applied<?>) cluster.result(node(id).propose(command))).id();
     }
 
-    /** Logs {@code command} as a member of release 3589b6a5 would propose it, and returns its index. */
+    /** Logs {@code command} as a member of release 0.4.0 would propose it, and returns its index. */
     long writeUnstamped(Bytes command) {
         long leader = node(1).status().leader();
         node(leader).running().gate().receive(new Message.Propose(leader % 3 + 1, leader,

@@ -70,7 +70,7 @@ class ReplacedMemberTest {
         assertThat(hosts.journal(1, 1).lines()).contains("kept");
     }
 
-    /** The new directory has got no data, but its demotion has outdated the old one. ADR 5 names this cost. */
+    /** The new directory has got no data, but its demotion has outdated the old one. recovery.md names this cost. */
     @Test
     void oldDiskNeedsARepairAfterADemotionAlone() throws IOException {
         cluster.loses = parcel -> parcel.to() == 1 && parcel.message().isPresent();
@@ -175,7 +175,7 @@ class ReplacedMemberTest {
         hosts.awaitVote(3, 1);
     }
 
-    /** The third disk cannot tell whether the first one came before it or after it. ADR 5 names this cost. */
+    /** The third disk cannot tell whether the first one came before it or after it. recovery.md names this cost. */
     @Test
     void absentPeerThatKnowsTheFirstOfThreeDisksCausesOneMoreRepair() throws IOException {
         voters.addLearner(4);

@@ -65,7 +65,7 @@ class WipedFounderTest {
         assertWaitsAndKeepsTheWrite();
     }
 
-    /** The member has voted without a log, and its directory has no mark: so release 3589b6a5 left it. */
+    /** The member has voted without a log, and its directory has no mark: so release 0.4.0 left it. */
     @Test
     void upgradeRestoresALossThatWasWithdrawn() throws IOException {
         replaceDisks();

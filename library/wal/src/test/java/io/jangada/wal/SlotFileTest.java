@@ -23,7 +23,7 @@ class SlotFileTest {
     private static final int SLOT_BYTES = 1024;
     private static final Bytes FIRST = Bytes.utf8("first");
     private static final Bytes SECOND = Bytes.utf8("second and longer");
-    /* A slot after each of these two writes, from the jars of ebb6afad and 33288d1e. */
+    /* A slot after each of these two writes, from the jars of 0.1.0 and 0.2.0. */
     private static final int RELEASED_SLOT_BYTES = 40;
     private static final String RELEASED_FIRST = "98ec921400000001000000000000000100000005"
             + "6669727374000000000000000000000000000000";

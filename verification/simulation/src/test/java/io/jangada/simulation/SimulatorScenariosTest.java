@@ -649,7 +649,7 @@ class SimulatorScenariosTest {
 
     /**
      * A member that recovers cannot start, and gets a new disk. That destroys its record of the first loss. A peer that went back to an older
-     * copy would report that loss again, and two of three members would abstain (ADR 5).
+     * copy would report that loss again, and two of three members would abstain (recovery.md).
      */
     @Test
     void newDiskForARefusedStartDropsTheCopiesOfThePeers() {

@@ -175,7 +175,7 @@ class StandbyApplierTest {
         }
     }
 
-    /** Members of release 11432c9b apply the same entries in version 3. */
+    /** Members of release 0.3.0 apply the same entries in version 3. */
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void onlyVersion4KeepsTheRowOfABumpAndTheMembersOfTheSource(int version) throws IOException {

@@ -47,7 +47,7 @@ class LeaderQuestionTest {
         }
     }
 
-    /** The jar of release 33288d1e has encoded these bytes. */
+    /** The jar of release 0.2.0 has encoded these bytes. */
     @Test
     void questionsHaveTheBytesOfTheirRelease() {
         PeerUrls urls = PeerUrls.parse(List.of("http://a:1"));
@@ -64,7 +64,7 @@ class LeaderQuestionTest {
                 .asHexString().isEqualToIgnoringCase(hex));
     }
 
-    /** The jar of release 33288d1e has encoded these bytes. */
+    /** The jar of release 0.2.0 has encoded these bytes. */
     @Test
     void answersHaveTheBytesOfTheirRelease() {
         Map<String, LeaderAnswer> released = Map.of(

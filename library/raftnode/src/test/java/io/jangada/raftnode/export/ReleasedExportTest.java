@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Version 1 of an export. Release 11432c9b has written these bytes, so they never change. */
+/** Version 1 of an export. Release 0.3.0 has written these bytes, so they never change. */
 class ReleasedExportTest {
     private static final String RELEASED = "4a4e47444558505400000001fffffffffffffff900000000000000050000000000000002000000000000000900000002"
             + "000000000000000100000000000000020000000100000000000000030000000200000000000000010000000000000004"

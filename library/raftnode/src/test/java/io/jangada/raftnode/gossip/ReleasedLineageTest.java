@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Version 1 of the file of recoveries. Release 1b93f9d3 has written these bytes, so they never change. */
+/** Version 1 of the file of recoveries. Release 0.5.0 has written these bytes, so they never change. */
 class ReleasedLineageTest {
     private static final String NAME = "recoveries";
     private static final String HALF = "00000001000000000000000800000000000000090000000100000000000000070000000200000001"

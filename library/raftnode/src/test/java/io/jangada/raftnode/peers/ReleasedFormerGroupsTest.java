@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Version 1 of the file of former groups. Release 3589b6a5 has written these bytes, so they never change. */
+/** Version 1 of the file of former groups. Release 0.4.0 has written these bytes, so they never change. */
 class ReleasedFormerGroupsTest {
     private static final String NAME = "former-groups";
     private static final String CONTENT = "00000001000000000000000300000002000000000000000700000000000000020000000000000009"

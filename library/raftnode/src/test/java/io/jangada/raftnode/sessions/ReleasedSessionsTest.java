@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Version 1 of the session table, as rows and in a snapshot, and the commands of sessions. Release 11432c9b has written the table without
- * rules, and 3589b6a5 the other bytes. So they never change.
+ * Version 1 of the session table, as rows and in a snapshot, and the commands of sessions. Release 0.3.0 has written the table without
+ * rules, and 0.4.0 the other bytes. So they never change.
  */
 class ReleasedSessionsTest {
     private static final HexFormat HEX = HexFormat.of();

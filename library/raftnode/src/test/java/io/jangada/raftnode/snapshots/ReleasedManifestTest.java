@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Version 1 of a manifest. Release 11432c9b has encoded these bytes, so they never change. */
+/** Version 1 of a manifest. Release 0.3.0 has encoded these bytes, so they never change. */
 class ReleasedManifestTest {
     private static final String RELEASED = "0000008a3b92ef3400000001fffffffffffffff900000000000000050000003900000000000000020000000000000009"
             + "000000020000000000000001000000000000000200000001000000000000000300000000000000000000000002000a30"

@@ -13,8 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * The questions for traces and the console; {@code LeaderQuestionTest} has those for the leader. The jar of release 33288d1e has encoded
- * the bytes of the kinds that it knows, and release 11432c9b has the others.
+ * The questions for traces and the console; {@code LeaderQuestionTest} has those for the leader. The jar of release 0.2.0 has encoded
+ * the bytes of the kinds that it knows, and release 0.3.0 has the others.
  */
 class ServerQuestionTest {
     private static final Map<String, ServerQuestion> QUESTIONS = Map.of(

@@ -6,19 +6,19 @@ package io.jangada.raftnode.wire.internal;
  * that it does not know. Since version 6, an introduction names the sender's version.
  */
 public enum ProtocolVersion {
-    /** Release ebb6afad. */
+    /** Release 0.1.0. */
     V1,
-    /** Release 33288d1e. */
+    /** Release 0.2.0. */
     V2,
-    /** Release 11432c9b. */
+    /** Release 0.3.0. */
     V3,
-    /** Release 3589b6a5. */
+    /** Release 0.4.0. */
     V4,
-    /** Release 1b93f9d3. */
+    /** Release 0.5.0. */
     V5,
-    /** Release b4736f4c. */
+    /** Release 0.6.0. */
     V6,
-    /** The release after b4736f4c. */
+    /** The release after 0.6.0. */
     V7;
 
     /** The version of this release. */

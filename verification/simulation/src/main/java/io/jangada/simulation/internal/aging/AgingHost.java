@@ -141,7 +141,7 @@ final class AgingHost {
         crash();
         bed.tell("host " + id + " gets another disk");
         disk.replace(next);
-        // A member that begins a group alone has nobody to ask, and cannot notice its loss (ADR 5).
+        // A member that begins a group alone has nobody to ask, and cannot notice its loss (recovery.md).
         children.values().removeIf(config -> config.members().size() == 1);
         configs.replaceAll((group, config) -> foundsAlone(config)
                 ? group.config(GroupStart.JOIN, group.voters)

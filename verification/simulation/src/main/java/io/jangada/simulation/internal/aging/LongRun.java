@@ -169,7 +169,7 @@ public final class LongRun {
         }
         AgingHost host = moves.anyVoter(group);
         host.stop(group);
-        // Damage may cost a host its whole log, and a group of two cannot repair that (ADR 5).
+        // Damage may cost a host its whole log, and a group of two cannot repair that (recovery.md).
         if (chance.once(2) || host.groups().stream().anyMatch(one -> one.voters.size() == 2)) {
             bed.tell("reads fail on host " + host.id + ", which has stopped " + group);
             host.disk.failReads();

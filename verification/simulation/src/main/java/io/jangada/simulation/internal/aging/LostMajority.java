@@ -64,7 +64,7 @@ final class LostMajority {
         return cluster.hosts.stream().filter(host -> host.groups().contains(group)).toList();
     }
 
-    /** Gives the host a copy of its disk from an earlier run. A copy from the same run could go unnoticed (ADR 5). */
+    /** Gives the host a copy of its disk from an earlier run. A copy from the same run could go unnoticed (recovery.md). */
     private void rollBack(AgingHost host) throws IOException {
         moves.growAround(host);
         MemoryDisk copy = host.disk.memory().afterCrash();

@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /** Changes the voters of an {@link AgingGroup}. All of them must be reachable; the {@code Operator} covers changes during faults. */
 record Moves(AgingCluster cluster) {
-    /** With fewer voters, a group cannot repair one of them (ADR 5). */
+    /** With fewer voters, a group cannot repair one of them (recovery.md). */
     static final int REPAIRING_VOTERS = 3;
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 

@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * Checks the members that have lost acknowledged data, and whose disk shows the loss when they start. Such a member must
  * first get back all entries that were committed before the loss. Until then it must not vote or count for a quorum (Raft
- * thesis 3.8; ADR 5).
+ * thesis 3.8; recovery.md).
  */
 final class DataLosses {
     /**

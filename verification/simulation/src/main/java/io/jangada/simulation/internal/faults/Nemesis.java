@@ -46,7 +46,7 @@ public final class Nemesis {
     private final Upgrades upgrades;
     private final Flaps flaps;
     /**
-     * The members that have lost data before. A second loss may destroy the member's record of the first (ADR 5). Older copies
+     * The members that have lost data before. A second loss may destroy the member's record of the first (recovery.md). Older copies
      * of the other members' disks may still know the run that it lost first, so the second loss drops those copies.
      */
     private final Set<Long> haveLost = new HashSet<>();
@@ -387,7 +387,7 @@ public final class Nemesis {
 
     /**
      * Like {@link #lose}, for a loss that leaves no sign on the disk, such as that of the last writes. Only a peer that saw
-     * the lost promises can reveal it (ADR 5). So this fault happens only while all members have the leader's term and have
+     * the lost promises can reveal it (recovery.md). So this fault happens only while all members have the leader's term and have
      * applied its whole log.
      */
     private void loseUnseen(Fault fault, Blow blow, Predicate<Seat> whom) {

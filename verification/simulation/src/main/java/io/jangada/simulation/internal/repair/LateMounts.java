@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /**
  * The step of a {@link SparseRun} in which hosts start on empty directories, and later on their volumes.
  *
- * <p>A group that has a quorum without the late hosts demotes them, which outdates their volumes (ADR 5). So either all their groups have
- * such a quorum, and can repair the volumes too, or none has.
+ * <p>A group that has a quorum without the late hosts demotes them, which outdates their volumes (recovery.md). So either all their groups
+ * have such a quorum, and can repair the volumes too, or none has.
  */
 record LateMounts(RepairCluster cluster, Reinstalls reinstalls) {
     private static final Duration DELAY_MAX = Duration.ofSeconds(6);
@@ -27,7 +27,7 @@ record LateMounts(RepairCluster cluster, Reinstalls reinstalls) {
             host.machine().crash();
             host.switchTo(host.emptyMachine());
             host.declareFutureGroups();
-            host.listVoters(); // A host that is in an outdated list might only ever see the empty directory (ADR 5).
+            host.listVoters(); // A host that is in an outdated list might only ever see the empty directory (recovery.md).
         }
         for (RepairHost host : late) {
             pause();

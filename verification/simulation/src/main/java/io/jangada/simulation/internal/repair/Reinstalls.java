@@ -80,7 +80,7 @@ final class Reinstalls {
 
     /**
      * Notes that {@code group} is about to have {@code members}. If a reinstalled host has not met all of them, it cannot rule out that its
-     * log has diverged from theirs. So this group may stop there (ADR 5), but no other group may.
+     * log has diverged from theirs. So this group may stop there (recovery.md), but no other group may.
      */
     void expectMeeting(RepairGroup group, Collection<Long> members) {
         met.forEach((id, known) -> {
@@ -90,14 +90,14 @@ final class Reinstalls {
         });
     }
 
-    /** Notes that {@code host} restarts. If it is reinstalled, a former peer may report to it before the voters of its groups (ADR 5). */
+    /** Notes that {@code host} restarts. If it is reinstalled, a former peer may report to it before its groups' voters (recovery.md). */
     void expectRestart(RepairHost host) {
         if (has(host)) {
             cluster.groups().forEach(group -> host.possibleStrays.add(group.number));
         }
     }
 
-    /** Notes a new group. A reinstalled founder cannot rule out that all founders have started on empty directories (ADR 5). */
+    /** Notes a new group. A reinstalled founder cannot rule out that all founders have started on empty directories (recovery.md). */
     void founded(RepairGroup group) {
         group.voters.stream().filter(met::containsKey)
                 .forEach(id -> founded.computeIfAbsent(id, ignored -> new TreeSet<>())

@@ -95,7 +95,7 @@ final class RepairCluster {
                 .max(Comparator.comparingLong(member -> member.status().term()));
     }
 
-    /* A sole founder begins its group again on an empty disk, and cannot notice that before a peer responds (ADR 5). */
+    /* A sole founder begins its group again on an empty disk, and cannot notice that before a peer responds (recovery.md). */
     boolean isUnaware(Machine.Started member, RepairGroup group) {
         Machine machine = member.machine();
         RepairHost host = host(machine.id);

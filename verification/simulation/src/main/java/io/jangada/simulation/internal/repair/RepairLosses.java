@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The steps of a {@link RepairRun} that take data from a host. They cause only losses that the library promises to detect and repair (ADR 5),
- * so any violation is a fault of the library.
+ * The steps of a {@link RepairRun} that take data from a host. They cause only losses that the library promises to detect and
+ * repair (recovery.md), so any violation is a fault of the library.
  */
 final class RepairLosses {
     private static final int VOTERS_MIN = 3;
@@ -78,7 +78,7 @@ final class RepairLosses {
             return;
         }
         if (host.copy().isEmpty()) {
-            if (host.isDamaged()) { // A group with a stored loss cannot prove that the disk is an older copy (ADR 5).
+            if (host.isDamaged()) { // A group with a stored loss cannot prove that the disk is an older copy (recovery.md).
                 checks.settle();
             }
             host.takeCopy();
@@ -204,7 +204,7 @@ final class RepairLosses {
                                 .isPresent());
     }
 
-    /** Whether a group may go from the voters {@code before} to those {@code after}. Two voters cannot repair a false loss (ADR 5). */
+    /** Whether a group may go from the voters {@code before} to those {@code after}. Two voters cannot repair a false loss. */
     boolean allowVoters(Collection<Long> before, Collection<Long> after) {
         return Math.min(before.size(), after.size()) >= VOTERS_MIN || Stream
                 .concat(before.stream(), after.stream()).noneMatch(proneToFalseLoss::contains);

@@ -27,7 +27,7 @@ public final class SparseRun {
     private static final int HOSTS_MIN = 7;
     private static final int HOSTS_MAX = 9;
     private static final int GROUPS_MAX = 4;
-    /** With fewer than three voters, a group cannot repair one of them (ADR 5). */
+    /** With fewer than three voters, a group cannot repair one of them (recovery.md). */
     private static final List<Integer> GROUP_SIZES = List.of(3, 3, 3, 3, 3, 3, 4, 5);
     /** Short enough for a peer's proof of a loss to arrive within the 300 ms for which a starting member waits. */
     private static final int DISTANCE_MILLIS_MAX = 20;

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /**
  * Finds out whether a member's peers would notice that it has lost its disk. A voter that has never heard of the member would not, and the
- * two could form a majority that knows none of the member's promises (ADR 5).
+ * two could form a majority that knows none of the member's promises (recovery.md).
  */
 public final class Witnesses {
     private Witnesses() {}

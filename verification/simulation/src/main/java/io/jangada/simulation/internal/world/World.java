@@ -345,7 +345,7 @@ public final class World implements MemberView {
         }
         seat.wipe();
         forgot(seat, false);
-        // The old disk may have recorded a lost run that these copies still know (ADR 5).
+        // The old disk may have recorded a lost run that these copies still know (recovery.md).
         present().forEach(Seat::dropCopies);
     }
 

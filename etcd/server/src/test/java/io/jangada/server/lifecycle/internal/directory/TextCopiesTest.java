@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The jars of ebb6afad and 33288d1e wrote the texts below. The earlier one wrote no copies. */
+/** The jars of 0.1.0 and 0.2.0 wrote the texts below. The earlier one wrote no copies. */
 class TextCopiesTest {
     private static final String RELEASED_IDENTITY = """
             jangada-member 1
