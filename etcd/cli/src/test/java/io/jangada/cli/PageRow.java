@@ -45,7 +45,7 @@ record PageRow(List<String> messages, String diagnosis) {
         if (diagnosis.startsWith("nothing")) {
             return List.of();
         }
-        List<String> words = diagnosis.equals("the same message")
+        List<String> words = diagnosis.equals("the same")
                 ? List.of(message)
                 : quotes(diagnosis);
         assertThat(words).as("the words in \"%s\"", diagnosis).isNotEmpty();

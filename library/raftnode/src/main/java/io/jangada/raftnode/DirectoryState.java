@@ -50,6 +50,26 @@ public interface DirectoryState<R> {
      * <p><b>Capture the state before you return</b>, because commands and queries then go on. Also link each file that they append to: a
      * linked file counts with its size at that moment. The next save, a load, a stop and a close wait for the result, so that must not
      * depend on the group. A result that fails or is cancelled fails the save.
+     *
+     * <p>If the result is done too early, the member reports {@link GroupProblem#SAVE_FAILED} in these cases:
+     * <ul>
+     * <li>The save has no data, and no hard link to a live file. The host rejects it, keeps the log, and retries after 10 s.
+     * <li>A file appears or grows while the host fsyncs the save. The host rejects it, keeps the log, and does not save again until the
+     *     group restarts. Hard-linked files may grow.
+     * <li>A file appears or grows after the host has compacted the log. The member notices within 10 s, but stops watching after a minute
+     *     without a command or snapshot. It stops saving, does not send this save, and fails its next start before {@link #load}. A member
+     *     that has already received the save is missing data, and cannot detect that.
+     * </ul>
+     *
+     * <p><b>The host cannot detect a faulty save</b> in these cases:
+     * <ul>
+     * <li>The process exits before the member has noticed a late write.
+     * <li>Your code appends the missing data to a hard-linked file.
+     * <li>The host runs on Windows, where it treats every file as a hard link.
+     * <li>Your thread reads the live state instead of the captured one.
+     * <li>The save was taken to export or restore a backup, or to recover from quorum loss. The host does not check these saves again after
+     *     reading them, so data that is written late is silently lost.
+     * </ul>
      */
     default Future<?> saveAsync(Path directory) throws Exception {
         save(directory);
@@ -59,7 +79,10 @@ public interface DirectoryState<R> {
     /**
      * Whether a save of the present state may have no bytes; by default not. Such a save looks like one that is still being written. So
      * without this consent, the host keeps the log, and reports {@link GroupProblem#SAVE_FAILED}. The host asks before each save. It needs no
-     * consent before the first command.
+     * consent before the first command, or for a save with the same empty files as the loaded one, if no command came in between.
+     *
+     * <p>Without the consent, an empty group cannot add a member, be exported, or start after a recovery from quorum loss. You cannot restore
+     * a backup whose state is empty after its commands are replayed. The leader cannot repair a member that was added after the last save.
      */
     default boolean maySaveNothing() {
         return false;

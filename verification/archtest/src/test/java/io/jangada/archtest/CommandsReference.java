@@ -4,7 +4,10 @@ package io.jangada.archtest;
 import io.jangada.cli.Main;
 import io.jangada.cli.client.ClientOptions;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -14,21 +17,27 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** The commands of the program, from their help texts. */
 final class CommandsReference {
+    /** A flag with a longer description has it only once on the page. */
+    private static final int REPEATED_CHARS_MAX = 70;
+
+    /** For each item with a long description, the command that has listed it. */
+    private final Map<String, String> firstUses = new HashMap<>();
+
     private CommandsReference() {}
 
     static String text() {
         CommandLine program = Main.commandLine().setDefaultValueProvider(ignored -> null); // The page must not show this machine's variables.
         return Markdown.section("Flags of all client commands",
                 list(CommandSpec.forAnnotatedObject(new ClientOptions()).args()))
-                + below(program.getCommandSpec());
+                + new CommandsReference().below(program.getCommandSpec());
     }
 
-    private static String below(CommandSpec parent) {
+    private String below(CommandSpec parent) {
         List<CommandSpec> commands = subcommands(parent);
         List<ArgSpec> shared = sharedFlags(commands);
         StringBuilder text = new StringBuilder();
         if (!shared.isEmpty()) {
-            text.append("Flags for all subcommands:\n\n").append(list(shared));
+            text.append("Flags for all subcommands:\n\n").append(listOnce(name(parent), shared));
         }
         commands.forEach(command -> text.append(describe(command, shared)).append(below(command)));
         return text.toString();
@@ -51,8 +60,8 @@ final class CommandsReference {
                 .sorted(Comparator.comparing(CommandSpec::name)).toList();
     }
 
-    private static String describe(CommandSpec command, List<ArgSpec> shared) {
-        String name = command.qualifiedName().replaceFirst("\\S+ ", "");
+    private String describe(CommandSpec command, List<ArgSpec> shared) {
+        String name = name(command);
         String aliases = Stream.of(command.aliases()).map(alias -> " Alias: `" + alias + "`.")
                 .collect(Collectors.joining());
         return (name.contains(" ") ? "### " : "## ") + name + "\n\n"
@@ -60,8 +69,32 @@ final class CommandsReference {
                 + "\n\n"
                 + (wrapsTopLevelCommand(command)
                         ? "Takes the arguments of [%1$s](#%1$s).\n\n".formatted(command.name())
-                        : list(arguments(command).stream().filter(one -> !has(shared, one))
-                                .toList()));
+                        : listOnce(name,
+                                arguments(command).stream().filter(one -> !has(shared, one))
+                                        .toList()));
+    }
+
+    private static String name(CommandSpec command) {
+        return command.qualifiedName().replaceFirst("\\S+ ", "");
+    }
+
+    /* Lists the arguments, but links to the long descriptions that an earlier command has. */
+    private String listOnce(String command, List<ArgSpec> arguments) {
+        Map<String, List<ArgSpec>> byCommand = arguments.stream().collect(Collectors
+                .groupingBy(one -> firstUse(command, one), LinkedHashMap::new,
+                        Collectors.toList()));
+        StringBuilder text = new StringBuilder(list(byCommand.getOrDefault(command, List.of())));
+        byCommand.remove(command);
+        byCommand.forEach((other, flags) -> text.append("As in [%s](#%s): %s.\n\n".formatted(other,
+                other.replace(' ', '-'),
+                flags.stream().map(CommandsReference::usage).collect(Collectors.joining(", ")))));
+        return text.toString();
+    }
+
+    private String firstUse(String command, ArgSpec argument) {
+        return argument.isOption() && item(argument).length() > REPEATED_CHARS_MAX
+                ? firstUses.computeIfAbsent(item(argument), ignored -> command)
+                : command;
     }
 
     /* For example, "trace get" has exactly the arguments of "get". */
@@ -97,13 +130,16 @@ final class CommandsReference {
     }
 
     private static String item(ArgSpec argument) {
-        String usage = argument instanceof OptionSpec flag
-                ? String.join(", ", flag.names())
-                        + (flag.arity().max() == 0 ? "" : "=" + flag.paramLabel())
-                : argument.paramLabel();
         String meaning = String.join(" ", argument.description()).replace(
                 "default: " + System.getProperty("java.io.tmpdir"),
                 "default: the temporary directory");
-        return "- " + Markdown.code(usage) + ": " + Markdown.plain(meaning);
+        return "- " + usage(argument) + ": " + Markdown.plain(meaning);
+    }
+
+    private static String usage(ArgSpec argument) {
+        return Markdown.code(argument instanceof OptionSpec flag
+                ? String.join(", ", flag.names())
+                        + (flag.arity().max() == 0 ? "" : "=" + flag.paramLabel())
+                : argument.paramLabel());
     }
 }

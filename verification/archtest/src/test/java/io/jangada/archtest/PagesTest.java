@@ -28,7 +28,6 @@ class PagesTest {
     @CsvSource({
         "README.md, library/raftnode/src/test/java/io/jangada/examples/ReplicatedCounterTest.java",
         "docs/library/embedding.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
-        "docs/library/README.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/many-groups.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/members.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/state-machine-faults.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",

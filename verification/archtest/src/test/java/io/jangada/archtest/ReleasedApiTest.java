@@ -79,7 +79,7 @@ class ReleasedApiTest {
                     .filteredOn(type -> !api.contains(type.getPackageName()))
                     .as("new public wiring, which belongs in a package named internal").isEmpty();
         } else {
-            String page = Files.readString(Checkout.ROOT.resolve("docs/upgrading.md"));
+            String page = Files.readString(Checkout.ROOT.resolve("CHANGELOG.md"));
             assertThat(changes.reshapedTypes().keySet()).allSatisfy(type -> assertThat(page)
                     .contains("`" + type.replaceFirst(".*\\.", "").replace('$', '.') + "`"));
         }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -22,9 +21,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The tables of threads in docs/reference/threads.md: who makes them, and on which of them a call may block in the system. */
+/** Checks who makes threads (docs/reference/threads.md), and on which of them a call may block (blocking-calls.md). */
 @Tag("slow")
 class ThreadsTest {
+    private static final Path THREADS = Path.of("../../docs/reference/threads.md");
+    private static final Path BLOCKING_CALLS = Path.of("blocking-calls.md");
     private static final String[] OF_A_MEMBER = {"io.jangada.server..", "io.jangada.raftnode..",
         "io.jangada.network..", "io.jangada.mvcc..", "io.jangada.client.."};
     private static final Pattern NAME = Pattern.compile("`([A-Z]\\w+)`");
@@ -52,15 +53,15 @@ class ThreadsTest {
     @Test
     void eachClassThatMakesThreadsIsInTheTable() throws IOException {
         assertThat(callers(MAKES_THREADS)).filteredOn(name -> !name.equals("Daemons"))
-                .containsExactlyInAnyOrderElementsOf(named("| Netty's", "| `"));
+                .containsExactlyInAnyOrderElementsOf(named(THREADS, "| Netty's", "| `"));
         assertThat(callers(MAKES_VIRTUAL_THREADS)).as("a member has no virtual threads").isEmpty();
     }
 
     @Test
     void blockingCallsAreMadeWhereTheTableSays() throws IOException {
-        assertThat(callers(LOOKS_NAMES_UP)).isEqualTo(named("| DNS lookup"));
-        assertThat(callers(FORCES)).isEqualTo(named("| fsync"));
-        assertThat(callers(ASKS_ROCKSDB)).isEqualTo(named("| RocksDB"));
+        assertThat(callers(LOOKS_NAMES_UP)).isEqualTo(named(BLOCKING_CALLS, "| DNS lookup"));
+        assertThat(callers(FORCES)).isEqualTo(named(BLOCKING_CALLS, "| fsync"));
+        assertThat(callers(ASKS_ROCKSDB)).isEqualTo(named(BLOCKING_CALLS, "| RocksDB"));
     }
 
     private static Stream<JavaCodeUnit> units() {
@@ -94,9 +95,8 @@ class ThreadsTest {
     }
 
     /** The classes in the second column of the rows that begin so. */
-    private static Set<String> named(String... beginnings) throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("../../docs/reference/threads.md"));
-        return lines.stream()
+    private static Set<String> named(Path page, String... beginnings) throws IOException {
+        return Files.readAllLines(page).stream()
                 .filter(line -> Arrays.stream(beginnings).anyMatch(line::startsWith))
                 .flatMap(line -> NAME.matcher(line.split("\\|", -1)[2]).results())
                 .map((MatchResult name) -> name.group(1))

@@ -37,6 +37,12 @@ import java.util.function.Consumer;
  * peer again since, but the peer's log would then reach beyond those members. So this host speaks only if the log ends before them, the peer
  * has not lost a longer one, and it has had no leader in two rounds.
  *
+ * <p>A notice may arrive after the member was added again, so a member that has applied a later change ignores it. A leader talks only to
+ * current members, so a member that hears a leader ignores all notices, even earlier ones. So does a leader, unless it is the only voter.
+ *
+ * <p>The library accepts connections from a removed member, which may have been added again, and may be the only voter that can lead. The
+ * server never adds a removed ID again, so it refuses the member, which then exits ({@link RemovalNotices}).
+ *
  * <p>Belongs to the node loop.
  */
 public final class PeerRemovals {

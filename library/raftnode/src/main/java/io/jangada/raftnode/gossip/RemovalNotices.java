@@ -16,7 +16,8 @@ import java.util.concurrent.Executor;
  * does not count. Thread-safe: concurrent collections.
  *
  * <p>If removals are final, one refusal is proof. Otherwise it comes from a host of an earlier release. It names no group, and only says that
- * the peer has once applied a removal of this member.
+ * the peer has once applied a removal of this member. So the member counts as removed only when the hosts that have not refused it are too
+ * few for a quorum.
  */
 public final class RemovalNotices {
     private final Peers peers;

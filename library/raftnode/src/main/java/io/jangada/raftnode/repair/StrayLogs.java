@@ -33,6 +33,17 @@ import java.util.stream.Stream;
  * <li>A peer has entries of a group that this member has continued alone: see {@link SparedLogs}.
  * </ul>
  *
+ * <p>A group that came to a reinstalled host with {@code move} or {@code replace} is exempt from the first sign, except in these cases:
+ * <ul>
+ * <li>The member is an initial member or a learner, or was added with {@code addVoter}. Such a group looks like one that a program has
+ *     bootstrapped and grown again on empty directories. A group that was declared new is safe until the host restarts.
+ * <li>The member caught up from a snapshot, and so did not apply the entry of its move.
+ * <li>The member was the only voter after its move, or has been repaired since.
+ * <li>The first peer to report the old disk has the group, or remembers the old disk as a member of it. Or that peer has more than 1,000
+ *     groups, and so does not list them.
+ * <li>When such a peer first connects, the group is not running on the host, or has a voter that has not reported since the host started.
+ * </ul>
+ *
  * <p>Thread-safe: immutable.
  */
 public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,

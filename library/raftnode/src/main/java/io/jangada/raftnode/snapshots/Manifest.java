@@ -27,6 +27,10 @@ import java.util.zip.CRC32C;
  * The list of a snapshot's files. A transfer has one {@linkplain #PROBE_BYTES unused byte}, the manifest, and the content of the files in
  * the manifest's order. The receiver stores the manifest last, so it also marks the files as complete. Immutable.
  *
+ * <p>The offer of the transfer has a marker: {@code files 1} for a set of files, {@code files 2} for a tree, and {@code files 3} for a tree
+ * with hard links, whose linked content is sent only once. A receiver that knows the marker skips the unused byte, and asks for offset 1.
+ * If it asks for offset 0, the sender aborts, and offers a plain stream. Release 0.5.0 does not know {@code files 3}.
+ *
  * <p>The encoding has its own size, a CRC-32C of the rest, the version, and the components in their order.
  *
  * <p>A tree may have two more parts. The first has the count of its

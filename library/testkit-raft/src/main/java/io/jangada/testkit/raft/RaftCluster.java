@@ -311,6 +311,23 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      * Ends the checks of this group's {@link io.jangada.raftnode.DirectoryState}s, for a test that counts their calls. Those checks let each
      * state save a few times. At {@link #close}, they load these saves and apply up to 128 commands again, so close your storage afterwards.
      * They also take further states from your factory, with member IDs from 1,001 on, and fail if no save has succeeded.
+     *
+     * <p>The checks compare {@code Bytes}, arrays, strings, records and collections by content, up to 32 levels deep. They skip results with
+     * over 100,000 elements, and compare other results by {@code toString}. They may miss data that {@code save} omits in these cases:
+     * <ul>
+     * <li>No replayed command reads the data. The checks replay no queries.
+     * <li>The factory returns the same instance, or keeps the data in a static field or a shared directory.
+     * <li>Only a command a multiple of 7 turns later reads the data. Without {@link #closeStates}, seven closeable states take turns.
+     * <li>The result's {@code equals} ignores the data, or its {@code toString} hides it, as protobuf's {@code ByteString} does. The checks
+     *     also ignore hexadecimal digits after an at sign, which may be an identity hash.
+     * </ul>
+     *
+     * <p>The cluster skips the check with further states, and logs a warning, in these cases:
+     * <ul>
+     * <li>A new state cannot be created or loaded, or fails or differs from other new ones even without a load. Set it up in the factory.
+     * <li>The group has one member, so its factory may have only one directory. Start two; or call {@code closeStates}, and leave it running.
+     * <li>No member runs at the end, or the last save fails. Leave a member running, or call {@code closeStates}.
+     * </ul>
      */
     public void stopCheckingSaves() {
         group.stopCheckingSaves();

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.remote.internal.backup;
 
-/** How the source relates to its last chain. Only {@link #CURRENT} continues that chain. ADR 39 has the same table. */
+/** How the source relates to its last chain. Only {@link #CURRENT} continues that chain. */
 enum ChainState {
     /** Other clusters may have chains there. */
     NONE("DEST has no chain of this cluster"),

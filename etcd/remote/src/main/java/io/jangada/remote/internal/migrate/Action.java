@@ -4,28 +4,21 @@ package io.jangada.remote.internal.migrate;
 /** What a command does in a {@link State}. */
 enum Action {
     /** Ends with the advice. */
-    REFUSE("refuses"),
+    REFUSE,
     /** Prints the advice, and looks again. */
-    WAIT("waits"),
+    WAIT,
     /** Fills the target, and keeps it current. */
-    FOLLOW("follows"),
+    FOLLOW,
     /** Makes an {@link Attempt}. */
-    SWITCH("switches"),
+    SWITCH,
     /** Closes the source and opens the target, as far as that is not done. */
-    FINISH("finishes the switch"),
+    FINISH,
     /** Refuses, unless the operator accepts that the clusters differ. */
-    FINISH_IF_FORCED("needs `--force`"),
+    FINISH_IF_FORCED,
     /** Gives a switch up. */
-    OPEN_SOURCE("unblocks the source"),
+    OPEN_SOURCE,
     /** Leaves the source as it is. */
-    OPEN_TARGET("unblocks the target"),
+    OPEN_TARGET,
     /** Only reports. */
-    NOTHING("does nothing");
-
-    /** For the manual. */
-    final String words;
-
-    Action(String words) {
-        this.words = words;
-    }
+    NOTHING
 }

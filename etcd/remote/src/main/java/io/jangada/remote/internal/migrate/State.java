@@ -14,7 +14,7 @@ import static io.jangada.remote.internal.migrate.Action.WAIT;
 import java.util.Optional;
 
 /**
- * The states that two clusters can be in, and what each command does in them. docs/server/moving.md has the same table.
+ * The states that two clusters can be in, and what each command does in them. docs/server/moving.md has their meaning and advice.
  *
  * <p>An advice has commands in backticks, which {@link Look#advice} spells out.
  */

@@ -20,8 +20,6 @@ class StateTest {
     void manualHasTheTable() throws IOException {
         String rows = Stream.of(State.values())
                 .map(state -> String.join(" | ", "| " + state.words(), state.meaning,
-                        state.ofFollow.words,
-                        state.ofSwitch.words, state.ofAbort.words, state.withoutSource.words,
                         state.advice + " |"))
                 .collect(Collectors.joining("\n"));
 

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  * applies an update of its own URL to https, it obeys that list. Flags never overrule an https URL: behind a proxy, they may be outdated.
  * The library's addresses have no scheme, so the network asks this class about each address.
  *
+ * <p>A member also creates the file if its data directory is new, and one of the initial URLs has another scheme than its listen URL. An
+ * import or a restore does not know the flags, and always creates the file. The flags overrule the file if the member listens only with
+ * TLS, and all URLs in the file say http. The operator has then probably turned on TLS for all members at once, as earlier releases
+ * required.
+ *
  * <p>Thread-safe: one lock for changes, which publishes the result for the event loops. The file has its own lock.
  */
 public final class PeerSchemes {

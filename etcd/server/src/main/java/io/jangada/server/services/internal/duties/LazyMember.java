@@ -17,6 +17,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes a member lazy while the cluster is written to and nobody reads this member (ADR 20). Clients must not notice that, so the first
  * reader waits until the member has caught up. Thread-safe; the member's loop switches the group.
+ *
+ * <p>The member becomes lazy if it has no watchers, has served no read for two seconds, and the cluster commits at least 40 entries per
+ * second. A read ends that. Every client request counts as a read, except puts, deletions, lease grants and revocations. Renewals count
+ * only if authentication is enabled. A peer's request also ends the laziness, but does not wait.
+ *
+ * <p>A lazy member defers only other members' puts, deletions and transactions: until 16 entries or 64 KiB wait, or until its next tick. It
+ * never defers entries that a linearizable read waits for. Nor does it defer changes to users, alarms, leases or the membership, because
+ * the next write may depend on them. A stale state can make a valid write fail the permission check or the memory check, so every member
+ * catches up and checks again before it refuses such a write.
  */
 public final class LazyMember {
     private static final long PERIOD_NANOS = Duration.ofMillis(500).toNanos();

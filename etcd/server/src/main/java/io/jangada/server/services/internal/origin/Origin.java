@@ -16,6 +16,17 @@ import java.util.Optional;
  * How a member's cluster began: empty, from a snapshot, from the directories of etcd, or by force. Such clusters may have the same IDs, so
  * members compare their origins before they exchange any message (ADR 14). Two restores of one file, or two imports of one etcd, differ in
  * their {@link Founders}. Immutable.
+ *
+ * <p>Besides its kind, an origin holds:
+ * <ul>
+ * <li>After an empty start: nothing. All such clusters share the origin <em>plain</em>.
+ * <li>After a restore: the snapshot's hash and revision, the revision bump, and a random number from each initial member.
+ * <li>After an import: the Raft terms that etcd had reached, and a random number from each voter of etcd's last configuration.
+ * <li>After {@code --force-new-cluster}: the previous origin, how often the flag has been used, and a random number.
+ * </ul>
+ *
+ * <p>A member with an empty directory adopts the most common origin among the peers in {@code --initial-cluster}. After a tie, it refuses
+ * to start. If no peer responds, it adopts the origin of the first peer that it connects to, or plain if that peer has none either.
  */
 public final class Origin {
     /** The origin of a cluster that began empty, and was never forced. Releases that know no origins count as this. */
