@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /** The commands of the program, from their help texts. */
 final class CommandsReference {
     /** A flag with a longer description has it only once on the page. */
-    private static final int REPEATED_CHARS_MAX = 70;
+    private static final int REPEATED_CHARS_MAX = 90;
 
     /** For each item with a long description, the command that has listed it. */
     private final Map<String, String> firstUses = new HashMap<>();

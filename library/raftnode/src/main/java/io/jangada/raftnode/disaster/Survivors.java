@@ -10,7 +10,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The logs of the members that a recovery in place can choose from. Immutable. */
+/**
+ * The logs of the members that a recovery in place can choose from. Immutable.
+ *
+ * <p>These signs of a second history prevent a plan:
+ * <ul>
+ * <li>One survivor has committed entries beyond the end of the log that looks most up to date.
+ * <li>The most up-to-date log exists only on members that suspect data loss, while another survivor has entries and suspects no loss. This
+ *     can be a false alarm: a member on an older copy of its directory may still have more data than the others.
+ * <li>A survivor with entries seems to run on the wrong directory, so the planning host rejects it.
+ * </ul>
+ */
 final class Survivors {
     /** @param commit the highest index that the member knows to be committed */
     record Log(EntryId end, long commit, boolean hasLoss) {

@@ -53,6 +53,13 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #step} takes each {@link GroupEvent}, and gives it to the parts that it concerns. {@link #handle} carries out what the
  * core hands out, and {@link #perform} what the parts hand out. The parts do not know the core's queues (ADR 35). Belongs to the node
  * loop.
+ *
+ * <p>Effects happen in program order, but input for the core waits in the core's queue. A part that needs to see its result emits {@code
+ * AfterCore}, and receives an event once the core has processed the queue.
+ *
+ * <p>The parts share the group's state, its storage and its {@code EntryApplier}. For calls that return a result, {@link RunningNode}
+ * connects a few of them directly. Tasks that span all groups, such as heartbeats and leader balancing, read a group's state and update its
+ * {@code VotingRight} directly. They act on the core only through events.
  */
 final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, CoreView {
     /** About the number of batches that a busy group has in flight: one each to send, to save, to apply and to answer. */

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Proposes the commands of sessions. It checks this member's clock, and puts the limits of the sessions into the log.
  * Thread-safe, except the methods of a {@link GroupPart}.
  *
+ * <p>Entries from 0.3.0 or earlier have no limits. A member applies them with its configured limits, takes a snapshot so that they are
+ * never replayed, and proposes those limits. Until it has applied them, it takes no part in comparisons of the members.
+ *
  * @param <R> the result of a command
  */
 public final class SessionProposals<R> implements GroupPart {

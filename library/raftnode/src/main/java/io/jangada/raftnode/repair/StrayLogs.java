@@ -44,6 +44,22 @@ import java.util.stream.Stream;
  * <li>When such a peer first connects, the group is not running on the host, or has a voter that has not reported since the host started.
  * </ul>
  *
+ * <p>A diverged log goes undetected in these cases:
+ * <ul>
+ * <li>The member ran on an older copy of its correct directory. Only a peer that also ran on a wrong directory can then reveal the
+ *     divergence. That peer must return to its correct directory, and connect before the member is repaired.
+ * <li>The wrong directory already records an earlier loss, for example because the member was repaired in the diverged group.
+ * <li>The member never belonged to the original group, or the peer that reports the loss has belonged to both groups.
+ * <li>The real leader has never seen the member, and sends it entries before another peer reports the loss. The member then stops, but its
+ *     state has entries of both logs.
+ * <li>The group began with a single member, and was not running when the host detected the loss.
+ * <li>The host crashed after it recorded the loss, but before it marked the log, and no peer reports the loss again before the repair.
+ * <li>The member looks like a reinstalled host. That needs three things. The group came to its present directory with {@code move}, {@code
+ *     replace} or a joint change that swaps one voter. No voter in its list knows its correct directory. And the first host to report the
+ *     loss neither has the group nor remembers the member in it. A voter that has lost its own disk forgets the correct directory when it
+ *     accepts the wrong one, and the member forgets that at its next restart.
+ * </ul>
+ *
  * <p>Thread-safe: immutable.
  */
 public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
