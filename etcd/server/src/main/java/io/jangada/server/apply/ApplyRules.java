@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>While the version is unknown, it is 1 or 2. The rules are then those of version 2, but wherever version 1 would do something else,
- * the member stops instead: see {@link #requireKnown}.
+ * the member stops instead: see {@link #requireKnown}. It then moves its data aside, and gets a snapshot, which includes the version.
  *
  * @param version the version of the state, or {@link AppliedRecord#UNKNOWN_VERSION}
  * @param smallestBytes the {@link EntryMemory} of the smallest member

@@ -159,7 +159,7 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
                     "there are two groups of this number, and both accept writes (split brain): member {1} leads"
                             + " a group alone, and member {2} leads other members. Decide which side to keep. On the"
                             + " side that you give up, export the group, because that side has the only copy of its"
-                            + " writes. Then destroy the group on that side, start it with GroupStart.JOIN and an"
+                            + " writes. Then destroy this group on that side, start it with GroupStart.JOIN and an"
                             + " empty state, and have the remaining leader add those members group={0,number,#}",
                     group.id(), Long.toHexString(group.memberId()), Long.toHexString(leader.id()));
         }

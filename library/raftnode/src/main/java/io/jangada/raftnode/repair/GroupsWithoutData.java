@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Stops a group after 10 s in which none of its configured members has had its data, and names the remedies. Belongs to the node loop. */
+/**
+ * Stops a group that started with {@code NEW}, after 10 s in which none of its configured members has had its data. The exception names the
+ * remedies. Belongs to the node loop.
+ */
 public final class GroupsWithoutData {
     /** How many ticks of 100 ms a leader has to show that the members in a configuration are outdated. */
     private static final int NO_DATA_TICKS = 100;

@@ -70,7 +70,7 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
 
     /**
      * Whether the run {@code lost}, which a stranger names, shows that this directory may have begun another history. A directory that
-     * was repaired before, or is a copy of the lost one, most likely has its entries from the true group; docs/internals/recovery.md
+     * was repaired before, or is a copy of the lost one, most likely has its entries from the true group; the class's comment
      * lists the exceptions. One that has met no voter has only lost its record, and kept a log or a snapshot.
      */
     boolean mayHaveBegunAgain(Run lost) {

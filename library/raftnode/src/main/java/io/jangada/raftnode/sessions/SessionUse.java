@@ -26,7 +26,7 @@ import java.util.Set;
  *
  * <p>For data without stamps, the first MiB of the log decides, or a marker file of release 0.4.0 in {@code peers}. If neither gives an
  * answer, the host assumes that the program has not changed. It can thus miss that a group ran without sessions: that MiB may have no
- * command, or one that looks like a session's.
+ * command, or one that looks like a session's. With only a {@code .bare} marker, it refuses a program with sessions.
  *
  * <p>Thread-safe: immutable. The methods block.
  */

@@ -9,9 +9,6 @@ import java.time.Duration;
 /**
  * Decides when a command that stands by reads DEST, and when it takes the chain over. An idle writer is quiet, so a writer counts as dead
  * only after it has missed a change or a heartbeat. Time passes in rounds, which never take less than their nominal time.
- *
- * <p>The command takes over if the writer has not stored a change within the smaller of their {@code --max-lag} values, or has missed a
- * heartbeat. It also does so at SIGTERM, if the writer does not store the remaining changes within a second.
  */
 final class Takeover {
     private final long roundMillis;

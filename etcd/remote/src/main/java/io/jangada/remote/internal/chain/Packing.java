@@ -16,7 +16,7 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Turns a segment or a manifest into the bytes of its file, and back. ADR 39 has the format. Pure functions. */
+/** Turns a segment or a manifest into the bytes of its file, and back. The package's comment has the format. Pure functions. */
 public final class Packing {
     /** Of a segment or a manifest, packed or not. */
     public static final int FILE_BYTES_MAX = 64 << 20;

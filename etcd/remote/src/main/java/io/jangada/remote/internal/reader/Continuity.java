@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * each election.
  *
  * <p>etcd's grpc-proxy can hide a restore behind an election. So another term or member is a sign of a rollback if the earlier events are
- * compacted. After a sign, a backup drops the revisions of its last round. After this sign, it also buffers nothing until DEST is
- * available, and a move starts over.
+ * compacted. After any sign of a rollback, a backup drops the revisions of its last round. After a sign from an election, it also buffers
+ * nothing until DEST is available, and a move starts over.
  *
  * <p>The checks miss these rollbacks:
  * <ul>

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StateTest {
     @Test
@@ -24,6 +26,31 @@ class StateTest {
                 .collect(Collectors.joining("\n"));
 
         assertThat(Files.readString(Path.of("../../docs/server/moving.md"))).contains(rows);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "READY, FOLLOW, SWITCH, OPEN_SOURCE, REFUSE",
+        "FOLLOWING, FOLLOW, SWITCH, OPEN_SOURCE, REFUSE",
+        "CLOSED, FOLLOW, SWITCH, OPEN_SOURCE, REFUSE",
+        "DECIDED, WAIT, FINISH, REFUSE, FINISH",
+        "SWITCHED, NOTHING, NOTHING, REFUSE, NOTHING",
+        "REOPENED, REFUSE, FINISH, REFUSE, REFUSE",
+        "SWITCHED_THE_OTHER_WAY, FOLLOW, SWITCH, NOTHING, REFUSE",
+        "FOLLOWING_THE_OTHER_WAY, REFUSE, REFUSE, REFUSE, REFUSE",
+        "CLOSED_THE_OTHER_WAY, REFUSE, REFUSE, REFUSE, REFUSE",
+        "DIVERGED, REFUSE, FINISH_IF_FORCED, REFUSE, REFUSE",
+        "UNPROVEN, REFUSE, FINISH_IF_FORCED, OPEN_SOURCE, REFUSE",
+        "OUTDATED, REFUSE, FINISH_IF_FORCED, OPEN_SOURCE, REFUSE",
+        "OWN_USERS, REFUSE, REFUSE, OPEN_SOURCE, REFUSE",
+        "UNRELATED, REFUSE, FINISH_IF_FORCED, REFUSE, REFUSE",
+        "TIED_ELSEWHERE, REFUSE, REFUSE, REFUSE, REFUSE",
+        "SOURCE_SILENT, WAIT, WAIT, WAIT, OPEN_TARGET",
+        "TARGET_SILENT, WAIT, WAIT, WAIT, WAIT"})
+    void commandsActByTheState(State state, Action follow, Action plainSwitch, Action abort,
+            Action withoutSource) {
+        assertThat(List.of(state.ofFollow, state.ofSwitch, state.ofAbort, state.withoutSource))
+                .containsExactly(follow, plainSwitch, abort, withoutSource);
     }
 
     @Test

@@ -8,10 +8,6 @@ import java.util.List;
 /**
  * The memory that members have for one entry, as {@code Allowance} estimates it. Each member publishes its own through the log, and the
  * smallest member sets the limit for all. Pure, except for {@link #ofProcess}.
- *
- * <p>The cluster may have accepted an entry before a smaller member published its limit. If that member started with an empty directory,
- * and reaches peers that form a quorum on their own, it gets a snapshot instead. Otherwise the cluster may depend on its log, so it warns
- * and tries to apply the entry.
  */
 public final class EntryMemory {
     /** The limit for a member with any heap. To change it, raise the version of the state. */

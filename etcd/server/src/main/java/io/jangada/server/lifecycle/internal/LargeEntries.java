@@ -7,6 +7,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Handles entries that need more memory than this member has. The cluster admitted them before it knew the member's heap (ADR 13). Apply
  * loop.
+ *
+ * <p>If the member started with an empty directory, and reaches peers that form a quorum on their own, it gets a snapshot instead.
+ * Otherwise the cluster may depend on its log, so it warns and tries to apply the entry.
  */
 final class LargeEntries {
     private final long bytesMax;

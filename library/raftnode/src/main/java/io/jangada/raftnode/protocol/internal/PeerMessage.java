@@ -106,7 +106,7 @@ public sealed interface PeerMessage {
      * @param knowsManyGroups whether the sender handles the messages of version 3; false before that version
      * @param stalls the sender's parts that make no progress, and whether it is closing; since version 4, and with single groups since
      *     version 5
-     * @param takesChanges whether the sender handles {@link ChangeWanted}; false before version 5. The followers of a leader that does not
+     * @param takesChanges whether the sender handles {@link ChangeWanted}; false before version 5. If a leader does not, its followers
      *     refuse changes with {@code NOT_LEADER}
      * @param protocolVersion the {@linkplain ProtocolVersion#number number} of the sender's version; 0 before version 6
      */

@@ -181,7 +181,7 @@ public final class Shard implements MemberView {
         return recovering.containsKey(host);
     }
 
-    /** Whether {@code member} lost its disk again while it recovered as a learner. It then stays a learner (recovery.md). */
+    /** Whether {@code member} lost its disk again while it recovered as a learner. It may then stay a learner (docs/upgrading.md). */
     public boolean needsPromotion(Running member) {
         RaftStatus status = member.node().status();
         return lostTwice.contains(member.id()) && status.votes()

@@ -17,9 +17,6 @@ import java.nio.file.Path;
  * <p>Two releases began clusters without a version in the log. If one of them crashed before its first flush, the state is empty, and
  * only the format of the log tells the release: format 1 was applied by version 1, and format 2 by version 2. In every other case the
  * version is unknown, until an entry says it.
- *
- * <p>A member without a log applies entries as long as both versions would give the same result. Otherwise it moves its data aside and gets
- * a snapshot, which includes the version.
  */
 public final class EmptyState {
     private EmptyState() {}

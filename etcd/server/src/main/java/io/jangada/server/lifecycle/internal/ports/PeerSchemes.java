@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Releases up to 0.6.0 ignored these schemes, so their member lists may be wrong. A member without a {@link PeerUrlsFile} therefore
  * connects as it listens. It begins to obey once it has caught up, and finds that no URL contradicts that.
  *
- * <p>If the flags overrule the file, the member drops the file once a peer accepts its connection. But if it first
- * applies an update of its own URL to https, it obeys that list. Flags never overrule an https URL: behind a proxy, they may be outdated.
- * The library's addresses have no scheme, so the network asks this class about each address.
- *
- * <p>A member also creates the file if its data directory is new, and one of the initial URLs has another scheme than its listen URL. An
+ * <p>It also obeys at once if its data directory is new, and one of the initial URLs has another scheme than its listen URL. An
  * import or a restore does not know the flags, and always creates the file. The flags overrule the file if the member listens only with
  * TLS, and all URLs in the file say http. The operator has then probably turned on TLS for all members at once, as earlier releases
  * required.
+ *
+ * <p>If the flags overrule the file, the member drops the file once a peer accepts its connection. But if it first
+ * applies an update of its own URL to https, it obeys that list. Flags never overrule an https URL: behind a proxy, they may be outdated.
+ * The library's addresses have no scheme, so the network asks this class about each address.
  *
  * <p>Thread-safe: one lock for changes, which publishes the result for the event loops. The file has its own lock.
  */

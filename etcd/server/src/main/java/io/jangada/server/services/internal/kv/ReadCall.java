@@ -20,10 +20,6 @@ import org.jspecify.annotations.Nullable;
  * Takes a read through the scheduler (ADR 10). Only the data tells what a read costs. So each read begins as a short one, and takes larger
  * turns as it grows. If such a turn is not free, the read drops its view and its key-values, waits, and begins again. A newer view is as
  * linearizable as the first, and no compaction can overtake it. For one thread at a time.
- *
- * <p>A response is streamed ({@link PartedAnswer}) if it would need more than 16 MiB, or more than a quarter of {@code
- * --max-pending-response-bytes}. So is a large list on a busy member: a quarter of the memory for large responses is in use, or a quarter
- * of the client's or connection's share. {@code RangeStream} then sends messages of about 100 KB.
  */
 final class ReadCall<T extends Message> {
     /** Such a response is smaller than its call, so a wait would save no memory. */

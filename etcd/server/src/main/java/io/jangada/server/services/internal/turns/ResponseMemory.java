@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call's turn for the memory of one response. The call gives its turn back before it asks for a larger one. So it never waits while it
  * holds memory, and never grows beyond its share. For one thread at a time.
+ *
+ * <p>A response is streamed if it would need more than 16 MiB, or more than a quarter of {@code --max-pending-response-bytes}. So is a
+ * large list on a busy member: a quarter of the memory for large responses is in use, or a quarter of the client's or connection's share.
+ * {@code RangeStream} then sends messages of about 100 KB.
  */
 public final class ResponseMemory {
     /** A read may hold this much {@link Allowance} before it has a turn. The number of threads bounds the sum. */

@@ -2,7 +2,7 @@
 /**
  * Keeps a released use working: {@code ClientPortNegotiator} in gRPC's own server. No member runs this code, and it is no API.
  *
- * <p>That server cannot write a message in parts. So these classes splice long answers into the frames below gRPC (ADR 10):
+ * <p>That server cannot write a message in parts. So these classes splice long answers into the frames below gRPC:
  *
  * <ol>
  * <li>{@code Placeholders} lets the service send a placeholder instead of its answer.

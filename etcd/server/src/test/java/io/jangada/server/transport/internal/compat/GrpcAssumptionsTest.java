@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The behaviour of gRPC and Netty on which long answers rely, although neither promises it (ADR 10). These tests splice nothing: probes
+ * The behaviour of gRPC and Netty on which long answers rely, although neither promises it. These tests splice nothing: probes
  * take the places of {@link LongAnswerWriter} and {@link SplicingFlow}. So a failure here means that a library has changed.
  */
 @SuppressWarnings("deprecation") // The splicing is deprecated, but released: it has to keep working.
@@ -170,7 +170,7 @@ class GrpcAssumptionsTest {
     }
 
     private static String assumption(String text, String source) {
-        return "Long answers (ADR 10) assume that " + text + ". See what has changed in " + source;
+        return "Long answers assume that " + text + ". See what has changed in " + source;
     }
 
     /** Records the buffers that gRPC writes, in hexadecimal digits. */
