@@ -145,7 +145,43 @@ class LastCopyTest {
     }
 
     @Test
-    void exportDoesNotReplaceTheSnapshotsOfAGroupThatHasRunFromIt() throws IOException {
+    void corruptSnapshotsStillShowThatAGroupHasRun() throws IOException {
+        hosts.begin(1, 1, 2, 3);
+        write(LINES);
+        List<String> setAside = corrupt(SNAPSHOTS);
+        restartWithout(1, LOG);
+
+        assertThat(hosts.host(1).create(config(1, NEW, 1, 2, 3), 0)).isFalse();
+        assertThat(hosts.host(1).declareNew(1)).isFalse();
+        assertThatThrownBy(() -> hosts.host(1).create(config(1, NEW, 1, 2, 3), 1))
+                .hasMessageContaining("may be the last copy");
+        assertThat(disk.list(SNAPSHOTS)).isEqualTo(setAside);
+
+        hosts.host(1).destroy(1);
+        assertThat(disk.list(SNAPSHOTS)).isEmpty();
+        assertThat(hosts.host(1).create(config(1, NEW, 1, 2, 3), 1)).isTrue();
+    }
+
+    @Test
+    void droppedGroupKeepsItsCorruptSnapshotsWhenItJoins() throws IOException {
+        hosts.begin(1, 1, 2, 3);
+        write(LINES);
+        dropLog();
+        disk.vanish(Path.of("/member/damaged/1-17.entries"));
+        List<String> setAside = corrupt(SNAPSHOTS);
+        assertThatThrownBy(() -> hosts.host(1).create(config(1, NEW, 1, 2, 3), 1))
+                .hasMessageContaining("may be the last copy");
+
+        hosts.start(1, config(1, JOIN, 1, 2, 3));
+
+        hosts.awaitLines(1, 1, LINES);
+        assertThat(disk.list(SNAPSHOTS)).containsAll(setAside);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void exportDoesNotReplaceTheSnapshotsOfAGroupThatHasRunFromIt(boolean areCorrupt)
+            throws IOException {
         hosts.begin(1, 1);
         write("old");
         hosts.cluster.result(hosts.node(1, 1).export(EXPORT));
@@ -156,7 +192,9 @@ class LastCopyTest {
         hosts.cluster.succeed(node.propose(Journal.line("new")));
         hosts.cluster.result(node.takeSnapshot());
         restartWithout(1, Path.of("/new/wal"));
-        List<String> snapshots = disk.list(Path.of("/new/snap"));
+        List<String> snapshots = areCorrupt
+                ? corrupt(Path.of("/new/snap"))
+                : disk.list(Path.of("/new/snap"));
 
         assertThatThrownBy(() -> hosts.host(1).startFrom(EXPORT, config(1, NEW, 1), new Journal()))
                 .hasMessageContaining("may be the last copy");
@@ -221,6 +259,16 @@ class LastCopyTest {
         hosts.host(1).discard(1);
         putSnapshotsBack(before);
         disk.create(Path.of("/member/damaged/1-17.entries")).close();
+    }
+
+    /** Corrupts all snapshots, and returns the names that they will get. */
+    private List<String> corrupt(Path directory) throws IOException {
+        List<String> names = disk.list(directory);
+        assertThat(names).isNotEmpty();
+        for (String name : names) {
+            disk.flipBit(directory.resolve(name), 40, 0);
+        }
+        return names.stream().map(name -> name + ".broken").toList();
     }
 
     private void putSnapshotsBack(MemoryDisk before) throws IOException {

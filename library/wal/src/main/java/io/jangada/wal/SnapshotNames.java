@@ -7,6 +7,7 @@ import io.jangada.raft.model.EntryId;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 /**
@@ -41,6 +42,11 @@ final class SnapshotNames {
         return HexFormat.fromHexDigitsToLong(name, end - 16, end);
     }
 
+    /** The entry that {@code name} begins with. */
+    static EntryId id(String name) {
+        return new EntryId(HexFormat.fromHexDigitsToLong(name, 17, 33), index(completeName(name)));
+    }
+
     synchronized void add(String name) {
         names.add(name);
     }
@@ -52,6 +58,14 @@ final class SnapshotNames {
     /** The complete snapshots of {@code group}, by falling term and index. */
     List<String> newestFirst(long group) {
         return backwards(all(group)).stream().filter(SnapshotNames::isSnapshot).toList();
+    }
+
+    /** The last snapshot of {@code group} whose name has got {@code suffix}. */
+    Optional<String> lastRenamed(long group, String suffix) {
+        return backwards(all(group)).stream()
+                .filter(name -> name.equals(completeName(name) + suffix)
+                        && isSnapshot(completeName(name)))
+                .findFirst();
     }
 
     /** All files of {@code group}, also temporary and damaged ones. */

@@ -172,6 +172,11 @@ public final class SnapshotStore implements AutoCloseable {
         return List.copyOf(broken);
     }
 
+    /** The position of the newest {@linkplain #broken damaged} snapshot of {@code group}, by its name. Does not block. Any thread. */
+    public Optional<EntryId> newestBroken(long group) {
+        return names.lastRenamed(group, BROKEN_SUFFIX).map(SnapshotNames::id);
+    }
+
     /** Keeps {@code file} until {@link #release}, regardless of newer ones. Any thread. */
     public void hold(SnapshotFile file) {
         hold(file.path());

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The files of groups that have no log on this host. They may be the last copy, so only the application gives them up. Immutable. The
@@ -22,6 +23,7 @@ public record Remains(SnapshotDirectory snapshots) {
     public boolean isDropped(StoredGroup stored) throws IOException {
         return Tombstone.of(stored) == Tombstone.DISCARDED
                 && (snapshots.store().hasBefore(stored.group(), Long.MAX_VALUE)
+                        || snapshots.store().newestBroken(stored.group()).isPresent()
                         || !savedEntries(stored.group()).isEmpty());
     }
 
@@ -33,13 +35,20 @@ public record Remains(SnapshotDirectory snapshots) {
     boolean showRunOf(StoredGroup stored, int generation) throws IOException {
         Optional<EntryId> saved = snapshots.lastSave(stored.group())
                 .filter(Generations::isPastStart);
-        Optional<EntryId> reached = snapshots.store().newest(stored.group()).map(SnapshotFile::id)
-                .filter(Generations::isPastStart).or(() -> saved);
+        Optional<EntryId> reached = snapshotIds(stored.group()).stream()
+                .filter(Generations::isPastStart).findFirst().or(() -> saved);
         if (isDropped(stored)
                 || reached.filter(id -> Generations.of(id.term()) < generation).isPresent()) {
             throw inTheWay(stored.group());
         }
         return reached.isPresent();
+    }
+
+    /** The positions of the newest intact snapshot file, and of the newest corrupt one. Either shows how far the group has run. */
+    public List<EntryId> snapshotIds(long group) throws IOException {
+        Optional<EntryId> intact = snapshots.store().newest(group).map(SnapshotFile::id);
+        return Stream.concat(intact.stream(), snapshots.store().newestBroken(group).stream())
+                .toList();
     }
 
     public static IllegalArgumentException inTheWay(long group) {

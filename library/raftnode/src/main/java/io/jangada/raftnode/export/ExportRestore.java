@@ -76,9 +76,8 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
         LogTail tail = head.tail().skipping(config, standIn);
         long term = Generations.inFirstRange(tail.last().term());
         // An interrupted attempt leaves a snapshot of this term. A group that has run from it has a higher one.
-        if (data.snapshots().store().newest(config.group())
-                .filter(file -> file.id().term() != term || file.id().index() < GAP_MIN)
-                .isPresent()) {
+        if (data.remains().snapshotIds(config.group()).stream()
+                .anyMatch(id -> id.term() != term || id.index() < GAP_MIN)) {
             throw Remains.inTheWay(config.group());
         }
         // An interrupted attempt may also leave the export's own state as a save.
