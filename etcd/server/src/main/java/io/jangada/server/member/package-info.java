@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * The member as the services see it: its parts, and the way of proposals and linearizable reads through its Raft group.
+ * The member as the services see it: its parts, its proposals and its linearizable reads.
  *
  * <p>Layer: services.
  */

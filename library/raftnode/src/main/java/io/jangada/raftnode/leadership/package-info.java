@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Changes of the leader that this host brings about. {@code NextLeader} chooses the member. */
+/** Transfers and balances leadership. {@code NextLeader} chooses the member. */
 @NullMarked
 package io.jangada.raftnode.leadership;
 

@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * The steps of a change of membership.
+ * Runs membership changes.
  *
  * <ul>
  * <li>A follower forwards the whole call to the leader, because its own member list may be stale. With a stale list, it could add an

@@ -1,5 +1,5 @@
 /**
- * Reads: asks the leader for an index, and waits until the state machine has applied it.
+ * Asks the leader for a read index, and waits until the state machine has applied it.
  */
 @NullMarked
 package io.jangada.raftnode.reads;

@@ -100,7 +100,7 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
 
     /** Makes the bindings durable in the background. */
     public void saveBindings() {
-        long token = votingRight.state() == VotingRight.State.RECOVERED ? votingRight.token() : 0;
+        long token = votingRight.state() == VotingRight.State.REPAIRED ? votingRight.token() : 0;
         fileWork.execute(() -> {
             try {
                 bindings.save();

@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  * ASKING       enough peers have answered, and nothing is missing        VOTING
  * any          a peer knows a run or a promise that is missing here      LOST_DATA
  *              the group has bound this member to another log            LOST_DATA
- * LOST_DATA    the binding that names this loss's token is applied       RECOVERED
+ * LOST_DATA    the binding that names this loss's token is applied       REPAIRED
  *              an operator declares the group new                        ASKING
- * RECOVERED    the log's new ID is durable, and the loss is deleted      VOTING
+ * REPAIRED     the log's new ID is durable, and the loss is deleted      VOTING
  * </pre>
  *
  * <p><b>Enough peers</b> are a majority of the voters, including this member. The remaining voters then get 300 ms more, because one of them
@@ -58,7 +58,7 @@ public final class VotingRight {
 
     /** See the table above. */
     public enum State {
-        ASKING, VOTING, LOST_DATA, RECOVERED
+        ASKING, VOTING, LOST_DATA, REPAIRED
     }
 
     /**
@@ -259,7 +259,7 @@ public final class VotingRight {
                 hasRecovered = true;
                 wasUnderRepair = true;
                 bindings.claim(binding);
-                state = State.RECOVERED;
+                state = State.REPAIRED;
                 events.accept(new GroupEvent.BindingsDue());
             }
         } else if (binding.logId() > bindings.ownLogId()) {
@@ -277,7 +277,7 @@ public final class VotingRight {
 
     /** Ends the loss {@code savedToken}, now that the log's new ID is durable. */
     void bindingsSaved(long savedToken) {
-        BooleanSupplier isCurrent = () -> state == State.RECOVERED && token == savedToken;
+        BooleanSupplier isCurrent = () -> state == State.REPAIRED && token == savedToken;
         if (isCurrent.getAsBoolean()) {
             losses.remove(group, () -> {
                 if (isCurrent.getAsBoolean()) {

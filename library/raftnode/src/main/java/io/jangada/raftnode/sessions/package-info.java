@@ -1,5 +1,5 @@
 /**
- * The table of sessions, by which a repeated command is applied only once, and the guard of their clock.
+ * The session table, which deduplicates retried commands, and the check of its clock.
  */
 @NullMarked
 package io.jangada.raftnode.sessions;

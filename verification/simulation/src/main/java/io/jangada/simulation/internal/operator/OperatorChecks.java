@@ -71,7 +71,7 @@ record OperatorChecks(OperatedCluster cluster) {
                 .isPresent();
     }
 
-    /** Checks the bound of {@code SpacePlanner}. A group cannot release the entries that it has not applied, nor any while it is stopped. */
+    /** Checks the bound of {@code SpacePlanner}. A group cannot release unapplied entries, nor any while it is stopped. */
     void logKeepsItsBound(OperatedHost host) throws IOException {
         long bytes = 0;
         long lastBytes = 0;

@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * What a member does without a client. It proposes its attributes, the first version, compactions and the grace of the quota. And it
+ * A member's background tasks. It proposes its attributes, the first version, compactions and the grace of the quota. And it
  * becomes lazy while nobody reads.
  */
 @NullMarked

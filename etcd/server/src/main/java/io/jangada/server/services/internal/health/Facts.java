@@ -34,7 +34,7 @@ record Facts(long id, String name, int version, Duration electionTimeout, Instan
                     "the process of " + name + " paused for " + Spans.text(pause)
                             + " in the last minute",
                     "If jvm_gc_collection_seconds grew by a similar amount, increase the heap, for example with"
-                            + " JANGADA_JAVA_OPTS=-Xmx2g."
+                            + " JANGADA_SERVER_JAVA_OPTS=-Xmx2g."
                             + " Otherwise look for swapping, CPU throttling, or an overloaded machine."));
         }
         return Report.of(id, new Report.Lineage(origin.own(), standby.source()), found,
