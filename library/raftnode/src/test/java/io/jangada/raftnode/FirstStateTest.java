@@ -94,6 +94,24 @@ class FirstStateTest {
     }
 
     @Test
+    void saveWithoutItsManifestStaysUntilTheManifestIsBack() throws IOException {
+        try (var group = found("a")) {
+            group.write("b");
+            Peer only = group.leader();
+            only.stop();
+            MemoryDisk before = only.memory().copy();
+            Path manifest = Path.of(only.saves().get(0) + ".manifest");
+            only.memory().vanish(manifest);
+            assertThatThrownBy(() -> only.open().start()).isInstanceOf(IOException.class);
+
+            only.memory().putBack(manifest, before);
+            only.restart();
+
+            group.assertAllHave("a", "b");
+        }
+    }
+
+    @Test
     void creationAfterATrialStartWarns() throws IOException {
         try (var group = new DirectoryGroup(home, 1, MemoryDisk::new);
                 LogLines log = new LogLines()) {

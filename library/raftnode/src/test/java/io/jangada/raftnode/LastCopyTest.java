@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host keeps data that may be the last copy. */
@@ -160,6 +161,46 @@ class LastCopyTest {
         hosts.host(1).destroy(1);
         assertThat(disk.list(SNAPSHOTS)).isEmpty();
         assertThat(hosts.host(1).create(config(1, NEW, 1, 2, 3), 1)).isTrue();
+    }
+
+    @Test
+    void onlyVoterDoesNotBeginAgainBesideItsCorruptSnapshots() throws IOException {
+        hosts.begin(1, 1);
+        write(LINES);
+        List<String> setAside = corrupt(SNAPSHOTS);
+        restartWithout(1, LOG);
+
+        assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
+                .hasMessageContaining("has run before, but its log is gone");
+        assertThat(disk.list(SNAPSHOTS)).isEqualTo(setAside);
+
+        hosts.host(1).destroy(1);
+        hosts.host(1).declareNew(1);
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "anew");
+    }
+
+    @ParameterizedTest
+    @EnumSource(GroupStart.class)
+    void olderLogKeepsTheSnapshotsOfALaterGeneration(GroupStart start) throws IOException {
+        hosts.begin(1, 1);
+        hosts.destroy(1, 1);
+        MemoryDisk older = disk.copy();
+        hosts.begin(1, 1);
+        write(LINES);
+        List<String> snapshots = disk.list(SNAPSHOTS);
+        hosts.crash(1);
+        for (String name : disk.list(LOG)) {
+            disk.vanish(LOG.resolve(name));
+        }
+        for (String name : older.list(LOG)) {
+            disk.putBack(LOG.resolve(name), older);
+        }
+        hosts.open(1);
+
+        assertThatThrownBy(() -> hosts.start(1, config(1, start, 1)))
+                .hasMessageContaining("may be the last copy");
+        assertThat(disk.list(SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
     }
 
     @Test

@@ -96,6 +96,9 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
         long group = config.group();
         StoredGroup stored = data.stored(group);
         Tombstone tombstone = Tombstone.of(stored);
+        if (tombstone == Tombstone.DESTROYED && data.remains().showRunOf(stored, 0)) {
+            throw Remains.inTheWay(group); // The destruction left no files, so the log is an older copy.
+        }
         boolean asksToFound = config.start() == GroupStart.NEW
                 && !data.generations().of(group).reaches(stored.hardState().term());
         if (asksToFound && tombstone == Tombstone.DESTROYED) {
@@ -131,9 +134,11 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
     private void maybeRecordLoss(GroupConfig config, boolean wasGivenUp) throws IOException {
         long group = config.group();
         StoredGroup stored = data.stored(group);
-        boolean isGone = wasGivenUp
+        boolean hasRun = wasGivenUp
+                || (stored.hardState().isEmpty() && data.remains().areOnlyCorrupt(group));
+        boolean isGone = hasRun
                 || (stored.hardState().isEmpty() && (logIsLost || memberFile.has(group)));
-        if (wasGivenUp) {
+        if (hasRun) {
             memberFile.add(group);
             memberFile.flush();
         } else if (stored.lastIndex() == 0) {

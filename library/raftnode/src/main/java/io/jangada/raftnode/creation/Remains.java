@@ -51,6 +51,12 @@ public record Remains(SnapshotDirectory snapshots) {
                 .toList();
     }
 
+    /** Whether the group has run here, but none of its snapshot files is intact. */
+    boolean areOnlyCorrupt(long group) throws IOException {
+        return snapshots.store().newest(group).isEmpty()
+                && snapshots.store().newestBroken(group).filter(Generations::isPastStart).isPresent();
+    }
+
     public static IllegalArgumentException inTheWay(long group) {
         return new IllegalArgumentException("this host has no log of group " + group
                 + ", but still has its snapshots or other files, which may be the last copy of its data: use a"

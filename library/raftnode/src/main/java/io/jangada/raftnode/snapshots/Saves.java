@@ -84,7 +84,7 @@ public final class Saves {
 
     /* While the log lacks its state, a set that has lost its manifest may be all that is left. */
     private void maybeDeleteLeftovers(AppliedState durable) {
-        if (reachesLog(durable.index()) || !Generations.isPastStart(mark)) {
+        if (reachesLog(durable.index())) {
             for (Path set = leftovers.poll(); set != null; set = leftovers.poll()) {
                 sets.delete(set);
             }
