@@ -194,7 +194,7 @@ final class LogBytesTest {
 
         cluster.loops.runFor(Duration.ofSeconds(5));
 
-        assertThat(cluster.logBytes(leader)).isLessThanOrEqualTo(512);
+        assertThat(cluster.logBytes(leader)).isLessThanOrEqualTo(256);
         Journal back = cluster.start(away, GroupStart.NEW).journal();
         cluster.await(() -> back.lines().size() == 81, "caught up");
         assertThat(cluster.node(away).status().firstIndex()).as("without a snapshot").isEqualTo(2);

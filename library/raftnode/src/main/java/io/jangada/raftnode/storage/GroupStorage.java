@@ -31,7 +31,7 @@ public final class GroupStorage implements Storage {
     /** About the memory that an entry takes beyond its payload. */
     private static final long ENTRY_BYTES = 80;
     /** A quiet log keeps this much. So a member that has only missed an election catches up without a read of the disk. */
-    private static final long QUIET_BYTES_MAX = 512;
+    private static final long QUIET_BYTES_MAX = 256;
 
     private final MemoryStorage memory;
     private final Pages pages;
