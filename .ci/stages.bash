@@ -30,7 +30,7 @@ busy_seconds() {
   awk '{ print int(($2 + $3 + $4 + $7 + $8) / 100); exit }' /proc/stat 2>/dev/null || echo 0
 }
 
-# Runs Maven and its shared compiler on a JDK 21 or later. If it fails, prints the causes, and the last lines
+# Runs Maven and its shared compiler on a JDK 25 or later. If it fails, prints the causes, and the last lines
 # that each failed test class has logged.
 maven() {
   local jdk report

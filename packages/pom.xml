@@ -12,11 +12,12 @@
   <description>The program as an archive with a runtime, a Debian package, container images and a Helm chart</description>
   <properties>
     <release.skip>true</release.skip>
+    <maven.compiler.release>25</maven.compiler.release>
     <cli.target>${root.dir}/etcd/cli/${target.dir}</cli.target>
     <!-- Of this machine, as Debian names it. -->
     <architecture>${os.arch}</architecture>
     <package.name>jangada-${project.version}</package.name>
-    <!-- Any image with bash, glibc, libstdc++ and Java 21 or later in JAVA_HOME, for both architectures. -->
+    <!-- Any image with bash, glibc, libstdc++ and Java 25 or later in JAVA_HOME, for both architectures. -->
     <image.base>eclipse-temurin:25-jre</image.base>
     <image.name>jangada:${project.version}</image.name>
     <!-- How to create the image's AOT caches: full, quick or none. -->
@@ -229,7 +230,7 @@
       <plugin>
         <groupId>com.google.cloud.tools</groupId>
         <artifactId>jib-maven-plugin</artifactId>
-        <version>3.5.2</version>
+        <version>3.5.4</version>
         <dependencies>
           <dependency>
             <groupId>com.google.cloud.tools</groupId>

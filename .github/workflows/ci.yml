@@ -18,7 +18,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # A contributor's build: the oldest supported JDKs, no root, and no extra tools.
+  # A contributor's build: no root, and no extra tools.
   verify:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -30,11 +30,13 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          # Maven runs on the last one.
-          java-version: |
-            21
-            17
+          java-version: 25
           cache: maven
+      - name: Install Maven 3.10
+        run: |
+          curl -fsSL https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz |
+            tar -xz -C "$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       - run: mvn -B -ntp verify
 
   gate:
@@ -51,7 +53,7 @@ jobs:
       - name: Install the base tools
         run: |
           apt-get update -q
-          DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends ca-certificates git iproute2 maven openssl procps
+          DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends ca-certificates curl git iproute2 openssl procps
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -61,6 +63,11 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - name: Install Maven 3.10
+        run: |
+          curl -fsSL https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz |
+            tar -xz -C "$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       - uses: mamba-org/setup-micromamba@v2 # .ci/tools installs some programs from conda-forge.
         with:
           init-shell: none

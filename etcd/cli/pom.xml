@@ -13,6 +13,7 @@
   <description>The jangada program</description>
   <properties>
     <release.skip>true</release.skip>
+    <maven.compiler.release>25</maven.compiler.release>
     <forkCount>1C</forkCount>
     <!-- The short tests mostly wait for the processes that they start. -->
     <it.forkCount>1.5C</it.forkCount>
@@ -119,7 +120,7 @@
       <plugin>
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
-        <version>9.2.0</version>
+        <version>10.1.1</version>
         <executions>
           <execution>
             <goals>
@@ -228,8 +229,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <!-- Later versions need a later Maven than 3.8.7. -->
-        <version>2.7.1</version>
+        <version>2.11.1</version>
         <executions>
           <execution>
             <phase>package</phase>

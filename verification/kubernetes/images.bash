@@ -43,7 +43,7 @@ create_images() {
 
 # create_image_from_dist FILE DIST NAME: lays out a distribution as packages/pom.xml does.
 create_image_from_dist() {
-  layer "$1.layer" "$2" usr/local --exclude='*.aot*' --exclude='*.jsa*' --mode=a+rX bin lib
+  layer "$1.layer" "$2" usr/local --exclude='*.aot*' --mode=a+rX bin lib
   image "$1" "$3" "$java_environment"', "Cmd": ["/usr/local/bin/etcd"], "WorkingDir": "/var/lib/etcd", "User": "0:0"' \
     "$cache"/layers/{debian,java}.tgz "$1.layer"
   rm "$1.layer"

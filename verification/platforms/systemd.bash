@@ -48,7 +48,7 @@ create_aot_cache() {
   ip link set lo up
   dpkg --extract system/opt/jangada.deb package
   quietly package/usr/bin/jangada train
-  cp package/usr/lib/jangada/lib/*.{aot,seal} "$1" || fail "the package's runtime must be JDK 25 or later"
+  cp package/usr/lib/jangada/lib/*.{aot,seal} "$1"
 }
 
 # boot NAME [KERNEL_ARGUMENT]: starts the guest in the background. Its script writes to $logs/NAME.log.

@@ -6,9 +6,9 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 class_path_file=$root/verification/simulation/target/classpath
 modules=(verification/{simulation,checker} library/{raft,wal,network,raftnode} etcd/{mvcc,mvcc-rocksdb,etcd-api,server})
 
-# The newest JDK of JAVA_HOME, PATH and /usr/lib/jvm that is at least 21.
+# The newest JDK of JAVA_HOME, PATH and /usr/lib/jvm that is at least 25.
 find_jdk() {
-    local candidate version best='' best_version=20
+    local candidate version best='' best_version=24
     for candidate in "${JAVA_HOME:-/nonexistent}/bin/javac" "$(command -v javac || true)" /usr/lib/jvm/*/bin/javac; do
         [[ -x $candidate ]] || continue
         version=$("$candidate" -version 2>&1 | sed -n 's/javac \([0-9]*\).*/\1/p;T;q') || continue
@@ -17,7 +17,7 @@ find_jdk() {
         fi
     done
     if [[ -z $best ]]; then
-        echo "$program: no JDK 21 or later in JAVA_HOME, PATH or /usr/lib/jvm: install one or set JAVA_HOME" >&2
+        echo "$program: no JDK 25 or later in JAVA_HOME, PATH or /usr/lib/jvm: install one or set JAVA_HOME" >&2
         exit 1
     fi
     dirname "$(readlink -f "$best")"

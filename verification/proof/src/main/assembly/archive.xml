@@ -31,7 +31,6 @@
       <fileMode>0644</fileMode>
       <excludes>
         <exclude>*.aot*</exclude>
-        <exclude>*.jsa*</exclude>
       </excludes>
     </fileSet>
     <fileSet>

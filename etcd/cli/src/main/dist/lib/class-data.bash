@@ -11,12 +11,8 @@ use_class_data() {
   if user_has class-data || ! is_sealed; then return; fi
   # A file for other jars or options is left alone by the JVM, and nobody is told.
   options+=(-Xlog:all=error:stderr)
-  if [[ $archive == *.aot ]]; then
-    # The JVM would move the cache to an address by chance, which takes it 0.2 s, for nobody to know where its classes are.
-    options+=("-XX:AOTCache=$archive" "${no_machine_code[@]}" -XX:ArchiveRelocationMode=0 "-Xlog:aot*=off:stderr" "-Xlog:aot*=off")
-  else
-    options+=("-XX:SharedArchiveFile=$archive" "-Xlog:cds*=off:stderr" "-Xlog:cds*=off")
-  fi
+  # The JVM would move the cache to an address by chance, which takes it 0.2 s, for nobody to know where its classes are.
+  options+=("-XX:AOTCache=$archive" "${no_machine_code[@]}" -XX:ArchiveRelocationMode=0 "-Xlog:aot*=off:stderr" "-Xlog:aot*=off")
 }
 
 # Creates all class data. It shows only the steps, unless it fails: the JVMs warn about hundreds of classes that they leave out.
@@ -47,11 +43,7 @@ record_class_data() {
   name_archive "$1"
   part=$archive.part
   rm -f "$part"*
-  if [[ $archive == *.aot ]]; then
-    options+=("-XX:AOTCacheOutput=$part" "${no_machine_code[@]}")
-  else
-    options+=("-XX:ArchiveClassesAtExit=$part")
-  fi
+  options+=("-XX:AOTCacheOutput=$part" "${no_machine_code[@]}")
   run "${@:2}" &
   trap 'kill -9 $!' EXIT # A signal for this shell ends the JVM, too.
   wait $! || status=$?
@@ -72,8 +64,7 @@ record_class_data() {
 no_machine_code=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching)
 
 name_archive() {
-  archive=$home/lib/$1-$java_version.jsa
-  if [ "$java_version" -ge 25 ]; then archive=${archive%.jsa}.aot; fi
+  archive=$home/lib/$1-$java_version.aot
 }
 
 is_sealed() {

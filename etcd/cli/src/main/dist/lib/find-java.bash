@@ -1,17 +1,17 @@
-# Finds a JDK 21 or later.
+# Finds a JDK 25 or later.
 
 # Sets java_home, its major java_version, and java_build, a text that tells it from other builds. It looks at the package's own
 # runtime, then at JAVA_HOME, then at the java on the PATH, and then takes the newest under the usual folders.
 find_java() {
-  local candidate best="" best_version=20
+  local candidate best="" best_version=24
   # shellcheck disable=SC2154 # The script that reads this file sets home.
   for candidate in "$home/runtime" "${JAVA_HOME:-/nonexistent}"; do
     read_java "$candidate"
-    if [ "$java_version" -ge 21 ]; then return; fi
+    if [ "$java_version" -ge 25 ]; then return; fi
   done
   if candidate=$(command -v java); then
     read_java_behind "$candidate"
-    if [ "$java_version" -ge 21 ]; then return; fi
+    if [ "$java_version" -ge 25 ]; then return; fi
   fi
   for candidate in /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* "${HOME:-/nonexistent}"/.sdkman/candidates/java/* \
     /Library/Java/JavaVirtualMachines/*/Contents/Home /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
@@ -19,7 +19,7 @@ find_java() {
     if [ "$java_version" -gt "$best_version" ]; then best=$candidate; best_version=$java_version; fi
   done
   if [ -z "$best" ]; then
-    echo "jangada: needs a JDK 21 or later: install one, or set JAVA_HOME to its directory" >&2
+    echo "jangada: needs a JDK 25 or later: install one, or set JAVA_HOME to its directory" >&2
     exit 1
   fi
   read_java "$best"

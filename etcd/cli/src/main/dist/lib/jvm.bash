@@ -60,14 +60,9 @@ server_options+=(-XX:CompileCommand=quiet
 trained_member_options=(-XX:Tier0BackedgeNotifyFreqLog=13 -XX:Tier2BackedgeNotifyFreqLog=18 -XX:Tier0InvokeNotifyFreqLog=8)
 # A client command or a demo ends before the optimizing compiler would save more time than it takes.
 client_options=(-XX:TieredStopAtLevel=1)
-if [ "$java_version" -ge 24 ]; then
-  options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
-fi
-if [ "$java_version" -ge 25 ]; then
-  options+=(-XX:+UseCompactObjectHeaders)
-  # With recorded profiles, the JVM would compile each method that the training has used often, however seldom this command uses it.
-  client_options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
-fi
+# With recorded profiles, the JVM would compile each method that the training has used often, however seldom this command uses it.
+client_options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
+options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders)
 if [ "$java_version" = 25 ]; then
   # A method that the training only saw inlined would be interpreted 20,000 times (HotSpot 25: CompilationPolicy::transition_from_none).
   server_options+=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1)
@@ -84,6 +79,6 @@ if [ -z "${ROCKSDB_MUSL_LIBC:-}" ] && ! compgen -G "/lib/ld-musl-*" >/dev/null; 
   export ROCKSDB_MUSL_LIBC=false
 fi
 # glibc keeps the memory that RocksDB and the compilers have freed, until it is told to give it back.
-if [[ $java_version -ge 25 && $OSTYPE == linux-gnu* && ${ROCKSDB_MUSL_LIBC:-} == false ]]; then
+if [[ $OSTYPE == linux-gnu* && ${ROCKSDB_MUSL_LIBC:-} == false ]]; then
   server_options+=(-XX:TrimNativeHeapInterval=5000)
 fi

@@ -145,7 +145,7 @@ class DistributionIT {
                     && line.matches(".* jangada-[^/]+/bin/" + program));
         }
         assertThat(listed.output()).contains("/lib/jangada-cli-", "/lib/native/librocksdbjni-",
-                "/LICENSE", "/docs/server/running.md").doesNotContain(".aot", ".jsa");
+                "/LICENSE", "/docs/server/running.md").doesNotContain(".aot");
         assertThat(listed.output()).as("what only tests need")
                 .doesNotContain("simulation", "checker", "conformance", "proof");
     }

@@ -21,7 +21,7 @@ final class Launcher {
             printf '%s\\n' "$@"
             case "$*" in *" train") printf '%s\\n' "$@" >"$0.training" ;; esac
             for option; do
-              case $option in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo "classes $$" >"${option#*=}" ;; esac
+              case $option in -XX:AOTCacheOutput=*) echo "classes $$" >"${option#*=}" ;; esac
             done
             eval "${THEN:-}"
             """;

@@ -28,7 +28,7 @@ class LauncherClassDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"25.0.3, train, etcd, server-25.aot", "21.0.9, train, etcd, server-21.jsa",
+    @CsvSource({"25.0.3, train, etcd, server-25.aot", "26.0.1, train, etcd, server-26.aot",
         "25.0.3, train-client, etcdctl, client-25.aot"})
     void changedOrShortFileIsNotUsed(String jdk, String training, String program, String name)
             throws IOException {
@@ -136,7 +136,7 @@ class LauncherClassDataTest {
 
     private boolean usesClassData(String program) {
         return launcher.options(program).stream().anyMatch(option -> option
-                .startsWith("-XX:AOTCache=") || option.startsWith("-XX:SharedArchiveFile="));
+                .startsWith("-XX:AOTCache="));
     }
 
     /* The clock of files may not have moved since the training. */

@@ -35,7 +35,7 @@ class RowsOfStartsIT {
     private static final String SIZE = "/_etcd/registry/t/_config/size";
 
     /** The launcher has a mount namespace of its own, in which the usual folders have no JDK. */
-    @Row("needs a JDK 21 or later")
+    @Row("needs a JDK 25 or later")
     void noJava(Scene scene) {
         String hide = "for d in /usr/lib/jvm /usr/java /opt; do [ ! -d $d ] || mount -t tmpfs none $d;"
                 + " done; ! command -v java && exec \"$@\"";

@@ -37,7 +37,7 @@ class ProofDistributionIT {
                 "/lib/jvm.bash", "/lib/jangada-server-", "/lib/native/librocksdbjni-",
                 "/lib/proof/jangada-proof-", "/lib/proof/jangada-simulation-",
                 "/lib/proof/jangada-checker-", "/lib/proof/jangada-conformance-", "/LICENSE")
-                .doesNotContain(".aot", ".jsa");
+                .doesNotContain(".aot");
     }
 
     private static Ended run(String... command) throws IOException, InterruptedException {

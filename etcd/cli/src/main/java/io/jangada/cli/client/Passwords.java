@@ -34,7 +34,7 @@ public final class Passwords {
      * Asks for a password on the terminal, without showing the input. Without a terminal, reads a line from standard input. Empty at the
      * end of the input.
      */
-    @SuppressWarnings("SystemConsoleNull") // Up to JDK 21 it is null without a terminal.
+    @SuppressWarnings("SystemConsoleNull") // Since JDK 25, it is null again without a terminal.
     public static Optional<String> ask(String prompt) {
         Console console = System.console();
         if (console != null) {

@@ -54,7 +54,8 @@ public record Remains(SnapshotDirectory snapshots) {
     /** Whether the group has run here, but none of its snapshot files is intact. */
     boolean areOnlyCorrupt(long group) throws IOException {
         return snapshots.store().newest(group).isEmpty()
-                && snapshots.store().newestBroken(group).filter(Generations::isPastStart).isPresent();
+                && snapshots.store().newestBroken(group).filter(Generations::isPastStart)
+                        .isPresent();
     }
 
     public static IllegalArgumentException inTheWay(long group) {

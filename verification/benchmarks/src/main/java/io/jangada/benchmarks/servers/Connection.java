@@ -211,7 +211,7 @@ public final class Connection extends Http2FrameAdapter {
     /** Cancels the open calls, and keeps the connection. */
     void cancelCalls() {
         for (int stream : List.copyOf(calls.keySet())) {
-            var unused = codec.resetStream(context, stream, Http2Error.CANCEL.code(),
+            var _ = codec.resetStream(context, stream, Http2Error.CANCEL.code(),
                     context.newPromise());
         }
         context.channel().flush();

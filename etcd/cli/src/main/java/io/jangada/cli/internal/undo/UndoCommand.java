@@ -149,24 +149,15 @@ public final class UndoCommand implements Callable<Integer> {
         }
     }
 
-    @SuppressWarnings("SystemConsoleNull") // JDK 21 returns null without a terminal.
+    @SuppressWarnings("SystemConsoleNull") // Since JDK 25, it is null again without a terminal.
     private static boolean ask() {
         Console console = System.console();
-        if (console == null || !isTerminal(console)) {
+        if (console == null || !console.isTerminal()) {
             throw CommandFailure
                     .error("nothing was written: the command cannot ask for confirmation without a terminal. Pass"
                             + " --yes to confirm");
         }
         String answer = console.readLine("Write these keys? [y/N] ");
         return answer != null && answer.strip().matches("(?i)y|yes");
-    }
-
-    /* JDK 22 has a console for pipes too, and adds this method. */
-    private static boolean isTerminal(Console console) {
-        try {
-            return (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException ignored) {
-            return true;
-        }
     }
 }
