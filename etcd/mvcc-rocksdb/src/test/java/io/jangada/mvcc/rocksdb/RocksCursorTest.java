@@ -37,9 +37,10 @@ final class RocksCursorTest {
             assertThatThrownBy(() -> new RocksCursor(backend, database,
                     database.getDefaultColumnFamily(), snapshot, ByteString.EMPTY,
                     ByteString.copyFromUtf8("z"))).isInstanceOf(BackendException.class);
-            database.releaseSnapshot(snapshot);
             put(database, "b");
             assertThat(database.getLongProperty("rocksdb.num-live-versions")).isOne();
+            // This comes last, because it starts a compaction that finds the damage too.
+            database.releaseSnapshot(snapshot);
         }
     }
 
