@@ -43,7 +43,7 @@ final class Meter {
         LongAccumulator anonymousBytes = new LongAccumulator(Math::max, 0);
         LongAccumulator diskBytes = new LongAccumulator(Math::max, 0);
         try (ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor()) {
-            var unused = sampler.scheduleWithFixedDelay(() -> {
+            var _ = sampler.scheduleWithFixedDelay(() -> {
                 members.pids().forEach(
                         pid -> anonymousBytes.accumulate(figure(pid, "status", "RssAnon:") << 10));
                 diskBytes.accumulate(capacityBytes - members.freeBytes());

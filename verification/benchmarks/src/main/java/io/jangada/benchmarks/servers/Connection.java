@@ -128,10 +128,10 @@ public final class Connection extends Http2FrameAdapter {
         byte[] message = request.toByteArray();
         ByteBuf data = context.alloc().buffer(PREFIX_BYTES + message.length).writeByte(0)
                 .writeInt(message.length).writeBytes(message);
-        var unusedHeaders = codec.encoder().writeHeaders(context, stream,
+        var _ = codec.encoder().writeHeaders(context, stream,
                 headers(method, stream), 0,
                 false, context.newPromise());
-        var unusedData = codec.encoder().writeData(context, stream, data, 0,
+        var _ = codec.encoder().writeData(context, stream, data, 0,
                 method.getType().clientSendsOneMessage(), context.newPromise());
         if (!isFlushDue) {
             isFlushDue = true;

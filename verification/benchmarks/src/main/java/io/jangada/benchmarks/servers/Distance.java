@@ -89,13 +89,13 @@ final class Distance implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
-            var unused = context.close();
+            var _ = context.close();
         }
 
         /* Each timer takes the oldest delivery, so a shorter round trip reorders nothing. */
         private void delay(Runnable delivery) {
             inTransit.add(delivery);
-            var unused = loop.schedule(() -> inTransit.remove().run(), roundTrip.toNanos() / 2,
+            var _ = loop.schedule(() -> inTransit.remove().run(), roundTrip.toNanos() / 2,
                     TimeUnit.NANOSECONDS);
         }
     }

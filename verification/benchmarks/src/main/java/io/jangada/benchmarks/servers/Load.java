@@ -124,7 +124,7 @@ final class Load implements AutoCloseable {
             while (sent * gapNanos <= elapsedNanos) {
                 send(connection(sent), beginNanos + sent * gapNanos, () -> {});
             }
-            var unused = loop.schedule(() -> sendAtRate(gapNanos),
+            var _ = loop.schedule(() -> sendAtRate(gapNanos),
                     beginNanos + sent * gapNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
