@@ -1,4 +1,4 @@
-# Runs the tests in windows-tests.txt on a Windows JDK under Wine 10. Wine 8, from Debian 12, crashes JDK 21.
+# Runs the tests in windows-tests.txt on a Windows JDK under Wine 10. Wine 8, from Debian 12, crashes the JVM.
 : "${root:?}" "${here:?}" "${cache:?}" "${work:?}" "${logs:?}" "${junit:?}"
 mapfile -t modules < <(awk '/^[a-z]/ && !seen[$1]++ { print $1 }' "$here/windows-tests.txt")
 
@@ -11,7 +11,7 @@ create_wine() {
 create_jdk() {
   local -x CONDA_PKGS_DIRS=$work/downloads MAMBA_ROOT_PREFIX=$work/mamba XDG_CACHE_HOME=$work
   quietly micromamba create --yes --prefix "$work/conda" --platform win-64 \
-    --override-channels --channel conda-forge --no-deps openjdk=21 vc14_runtime
+    --override-channels --channel conda-forge --no-deps openjdk=25 vc14_runtime
   cp -rl conda/Library/lib/jvm "$1"
   cp conda/{msvcp,vcruntime}140*.dll "$1/bin"
   quietly micromamba env remove --yes --prefix "$work/conda" # Also removes its entry in ~/.conda.
@@ -20,7 +20,7 @@ create_jdk() {
 prepare() {
   local module target
   cached wine create_wine
-  cached windows-jdk create_jdk
+  cached windows-jdk-25 create_jdk
   cached "junit-$junit" create_junit
   if [ -z "$class_path" ]; then
     build "$(IFS=,; echo "${modules[*]}")" -DskipTests package dependency:build-classpath -Dmdep.outputFile=target/quick/class-path
@@ -38,7 +38,7 @@ prepare() {
 check_module() {
   local log=$logs/${1##*/}.log classes exit_code=0
   mapfile -t classes < <(awk -v module="$1" '$1 == module { print "--select-class=io.jangada." $2 }' "$here/windows-tests.txt")
-  timeout 30m env -C "$root/$1" wine-stable "$cache/windows-jdk/bin/java.exe" -ea -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-PrintWarnings \
+  timeout 30m env -C "$root/$1" wine-stable "$cache/windows-jdk-25/bin/java.exe" -ea -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-PrintWarnings \
     "@Z:$work/arguments" org.junit.platform.console.ConsoleLauncher execute --disable-ansi-colors --details-theme=ascii \
     --fail-if-no-tests --exclude-tag=thorough "${classes[@]}" 2>&1 | tr -d '\r' >"$log" || exit_code=$?
   echo "$1: $(grep -aoE '[0-9]+ tests (successful|failed|skipped|aborted)' "$log" | paste -sd , | sed 's/ tests//g; s/,/, /g')"
