@@ -13,6 +13,7 @@ import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
 import io.jangada.wal.disk.FileDisk;
 import io.jangada.wal.disk.MemoryDisk;
+import io.jangada.wal.disk.Tear;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -200,6 +201,24 @@ class DirectoryStateTest {
             only.host().destroy(1);
             assertThat(only.directory().resolve("snap")).isEmptyDirectory();
             only.start();
+            group.write("b");
+            group.assertAllHave("b");
+        }
+    }
+
+    @Test
+    void aRepeatedDestructionOutlastsAPowerLoss() throws IOException {
+        try (var group = new DirectoryGroup(home, 1, MemoryDisk::new)) {
+            Peer only = group.leader();
+            group.write("a");
+            only.save();
+            group.result(only.host().stop(1));
+            // The first attempt has ended before it could sync the directory.
+            only.disk.delete(Path.of(only.saves().get(0) + ".manifest"));
+
+            only.host().destroy(1);
+
+            only.crashAndStart(Tear.LOSE_ALL);
             group.write("b");
             group.assertAllHave("b");
         }

@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raftnode.DirectoryGroup.Peer;
+import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
@@ -108,6 +111,31 @@ class FirstStateTest {
             only.restart();
 
             group.assertAllHave("a", "b");
+        }
+    }
+
+    @Test
+    void partialCopyOfACrashedStartFreesItsSpaceBeforeTheNextCopy() throws IOException {
+        try (var group = new DirectoryGroup(home, 0, MemoryDisk::new)) {
+            Peer only = group.add(GroupStart.NEW);
+            only.open().host().create(only.config(1).build(), 0, data(only, "a"));
+            Path partial = only.directory()
+                    .resolve("snap/0000000000000001.saves/0000000000000005")
+                    .resolve(LineFile.NAME);
+            only.disk.create(partial).close();
+            List<Path> changes = new ArrayList<>();
+            only.memory().faults((call, path) -> {
+                if (path.endsWith(partial.getFileName())
+                        && (call == DiskCall.CREATE || call == DiskCall.DELETE)) {
+                    changes.add(path);
+                }
+                return Optional.empty();
+            });
+
+            only.start();
+
+            group.assertAllHave("a");
+            assertThat(changes).hasSizeGreaterThan(1).startsWith(partial);
         }
     }
 

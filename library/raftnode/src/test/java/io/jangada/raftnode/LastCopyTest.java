@@ -180,13 +180,52 @@ class LastCopyTest {
         hosts.write(1, 1, "anew");
     }
 
+    @Test
+    void onlyVoterStartsOnceAnIntactSnapshotIsBack() throws IOException {
+        hosts.begin(1, 1);
+        write("old");
+        hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
+        MemoryDisk before = disk.copy();
+        corrupt(SNAPSHOTS);
+        restartWithout(1, LOG);
+        assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
+                .hasMessageContaining("are corrupt");
+
+        putSnapshotsBack(before);
+        hosts.start(1, config(1, NEW, 1));
+
+        hosts.write(1, 1, "new");
+        hosts.awaitLines(1, 1, "old", "new");
+    }
+
+    @Test
+    void creationKeepsTheStateOfARecoveredGroup() throws IOException {
+        hosts.begin(1, 1, 2, 3);
+        write("old");
+        hosts.crash(2);
+        hosts.crash(3);
+        hosts.pause();
+        RecoveryPlan plan = hosts.cluster.result(hosts.node(1, 1).planRecovery());
+        hosts.stop(1, 1);
+        hosts.host(1).recover(plan);
+        hosts.start(1, config(1, NEW, 1));
+        hosts.pause();
+        restartWithout(1, LOG);
+        List<String> snapshots = disk.list(SNAPSHOTS);
+
+        assertThat(hosts.host(1).create(config(1, NEW, 1), 0)).isFalse();
+
+        assertThat(disk.list(SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
+    }
+
     @ParameterizedTest
     @EnumSource(GroupStart.class)
     void olderLogKeepsTheSnapshotsOfALaterGeneration(GroupStart start) throws IOException {
-        hosts.begin(1, 1);
-        hosts.destroy(1, 1);
+        hosts.begin(1, 1, 2, 3);
+        hosts.pause();
+        hosts.destroy(1, 1, 2, 3);
         MemoryDisk older = disk.copy();
-        hosts.begin(1, 1);
+        hosts.begin(1, 1, 2, 3);
         write(LINES);
         List<String> snapshots = disk.list(SNAPSHOTS);
         hosts.crash(1);
@@ -198,9 +237,14 @@ class LastCopyTest {
         }
         hosts.open(1);
 
-        assertThatThrownBy(() -> hosts.start(1, config(1, start, 1)))
-                .hasMessageContaining("may be the last copy");
+        assertThatThrownBy(() -> hosts.start(1, config(1, start, 1, 2, 3)))
+                .hasMessageContainingAll("may be the last copy", "discard the group");
         assertThat(disk.list(SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
+
+        hosts.host(1).discard(1);
+        hosts.start(1, config(1, JOIN, 1, 2, 3));
+        hosts.awaitLines(1, 1, LINES);
+        hosts.awaitVote(1, 1);
     }
 
     @Test

@@ -97,7 +97,7 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
         StoredGroup stored = data.stored(group);
         Tombstone tombstone = Tombstone.of(stored);
         if (tombstone == Tombstone.DESTROYED && data.remains().showRunOf(stored, 0)) {
-            throw Remains.inTheWay(group); // The destruction left no files, so the log is an older copy.
+            throw olderLog(group); // A destruction leaves no files.
         }
         boolean asksToFound = config.start() == GroupStart.NEW
                 && !data.generations().of(group).reaches(stored.hardState().term());
@@ -134,8 +134,13 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
     private void maybeRecordLoss(GroupConfig config, boolean wasGivenUp) throws IOException {
         long group = config.group();
         StoredGroup stored = data.stored(group);
-        boolean hasRun = wasGivenUp
-                || (stored.hardState().isEmpty() && data.remains().areOnlyCorrupt(group));
+        boolean isCorrupt = !wasGivenUp && stored.hardState().isEmpty()
+                && data.remains().areOnlyCorrupt(group);
+        if (isCorrupt && foundsAlone(config, stored)) { // A recorded loss would also refuse a start from an intact snapshot.
+            throw cannotBeRepaired(group, ". The group's snapshots in "
+                    + data.snapshots().store().directory() + " are corrupt");
+        }
+        boolean hasRun = wasGivenUp || isCorrupt;
         boolean isGone = hasRun
                 || (stored.hardState().isEmpty() && (logIsLost || memberFile.has(group)));
         if (hasRun) {
@@ -144,17 +149,29 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
         } else if (stored.lastIndex() == 0) {
             data.lossScope().begin(group);
         }
-        boolean foundsAlone = config.start() == GroupStart.NEW && OnlyVoter.isByConfig(config);
-        if (isGone && memberFile.has(group) && foundsAlone
-                && !data.members().hadOthers(group) && !data.remains().isDropped(stored)) {
+        if (isGone && memberFile.has(group) && foundsAlone(config, stored)) {
             memberFile.flush();
-            throw new IOException("member " + Long.toHexString(data.memberId())
-                    + " has run before, but its log is gone, and group " + group
-                    + " has no other member that could repair this one. If the group runs on other hosts, start"
-                    + " the group here with"
-                    + " GroupStart.JOIN. Otherwise keep the directories, and restore"
-                    + " the group from a backup into new directories"
-                    + (wasGivenUp ? "" : ". " + LossScope.adviceIfNew(group)));
+            throw cannotBeRepaired(group, wasGivenUp ? "" : ". " + LossScope.adviceIfNew(group));
         }
+    }
+
+    private boolean foundsAlone(GroupConfig config, StoredGroup stored) throws IOException {
+        return config.start() == GroupStart.NEW && OnlyVoter.isByConfig(config)
+                && !data.members().hadOthers(config.group()) && !data.remains().isDropped(stored);
+    }
+
+    private IOException cannotBeRepaired(long group, String ending) {
+        return new IOException("member " + Long.toHexString(data.memberId())
+                + " has run before, but its log is gone, and group " + group
+                + " has no other member that could repair this one. If the group runs on other hosts, start"
+                + " the group here with GroupStart.JOIN. Otherwise keep the directories, and restore"
+                + " the group from a backup into new directories" + ending);
+    }
+
+    private static IllegalArgumentException olderLog(long group) {
+        return new IllegalArgumentException("this host's log shows group " + group
+                + " as destroyed, but the host has newer snapshots, which may be the last copy of the group's data:"
+                + " put the right log back. If the other members commit writes, you can instead discard the group"
+                + " on this host, and start it with GroupStart.JOIN");
     }
 }

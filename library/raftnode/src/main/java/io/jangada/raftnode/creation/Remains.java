@@ -34,9 +34,9 @@ public record Remains(SnapshotDirectory snapshots) {
      */
     boolean showRunOf(StoredGroup stored, int generation) throws IOException {
         Optional<EntryId> saved = snapshots.lastSave(stored.group())
-                .filter(Generations::isPastStart);
+                .filter(Remains::showsRun);
         Optional<EntryId> reached = snapshotIds(stored.group()).stream()
-                .filter(Generations::isPastStart).findFirst().or(() -> saved);
+                .filter(Remains::showsRun).findFirst().or(() -> saved);
         if (isDropped(stored)
                 || reached.filter(id -> Generations.of(id.term()) < generation).isPresent()) {
             throw inTheWay(stored.group());
@@ -54,8 +54,13 @@ public record Remains(SnapshotDirectory snapshots) {
     /** Whether the group has run here, but none of its snapshot files is intact. */
     boolean areOnlyCorrupt(long group) throws IOException {
         return snapshots.store().newest(group).isEmpty()
-                && snapshots.store().newestBroken(group).filter(Generations::isPastStart)
+                && snapshots.store().newestBroken(group).filter(Remains::showsRun)
                         .isPresent();
+    }
+
+    /* A recovery's first state has all data of the generation before it. */
+    private static boolean showsRun(EntryId state) {
+        return Generations.isPastStart(state) || Generations.isRecovered(state.term());
     }
 
     public static IllegalArgumentException inTheWay(long group) {

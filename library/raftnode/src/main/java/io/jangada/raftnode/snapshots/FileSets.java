@@ -70,7 +70,8 @@ public final class FileSets {
         for (String name : manifests) {
             disk.delete(root.resolve(name));
         }
-        if (!manifests.isEmpty()) {
+        // An interrupted call may have deleted the manifests without a sync.
+        if (!manifests.isEmpty() || !disk.listDirectories(root).isEmpty()) {
             disk.syncDirectory(root);
         }
         deleteOrLog(disk, root);

@@ -85,9 +85,13 @@ public final class Saves {
     /* While the log lacks its state, a set that has lost its manifest may be all that is left. */
     private void maybeDeleteLeftovers(AppliedState durable) {
         if (reachesLog(durable.index())) {
-            for (Path set = leftovers.poll(); set != null; set = leftovers.poll()) {
-                sets.delete(set);
-            }
+            deleteLeftovers();
+        }
+    }
+
+    private void deleteLeftovers() {
+        for (Path set = leftovers.poll(); set != null; set = leftovers.poll()) {
+            sets.delete(set);
         }
     }
 
@@ -186,6 +190,9 @@ public final class Saves {
 
     /** Writes a new set, and makes it the last save. Only the state machine's thread. Blocks. */
     void replace(AppliedState at, Content content) throws IOException {
+        if (!Generations.isPastStart(mark)) {
+            deleteLeftovers(); // The log is whole and its first state is here. An interrupted copy would take this copy's space.
+        }
         SharedSet set = new SharedSet(sets, newDirectory());
         try {
             FileTree tree = content.writeTo(sets.disk, set.directory());
