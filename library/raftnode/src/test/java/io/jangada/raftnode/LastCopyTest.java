@@ -189,7 +189,7 @@ class LastCopyTest {
         corrupt(SNAPSHOTS);
         restartWithout(1, LOG);
         assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
-                .hasMessageContaining("are corrupt");
+                .hasMessageContaining("is corrupt");
 
         putSnapshotsBack(before);
         hosts.start(1, config(1, NEW, 1));
@@ -216,6 +216,39 @@ class LastCopyTest {
         assertThat(hosts.host(1).create(config(1, NEW, 1), 0)).isFalse();
 
         assertThat(disk.list(SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
+        assertThat(hosts.host(1).declareNew(1)).as("the remedy if its first start failed").isTrue();
+    }
+
+    @Test
+    void onlyVoterDoesNotFallBackToItsInitialState() throws IOException {
+        Journal first = new Journal();
+        hosts.host(1).create(config(1, NEW, 1), 0, first.snapshot()::writeTo);
+        hosts.begin(1, 1);
+        write("acknowledged");
+        hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
+        assertThat(disk.list(SNAPSHOTS)).hasSize(2);
+        disk.flipBit(SNAPSHOTS.resolve(disk.list(SNAPSHOTS).get(1)), 40, 0);
+        restartWithout(1, LOG);
+
+        assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
+                .hasMessageContaining("is corrupt");
+    }
+
+    @Test
+    void snapshotsThatComeBackAfterADestructionNeedAnotherOne() throws IOException {
+        hosts.begin(1, 1);
+        write(LINES);
+        MemoryDisk before = disk.copy();
+        hosts.destroy(1, 1);
+        putSnapshotsBack(before);
+        assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1))).isInstanceOf(IOException.class)
+                .hasMessageContaining("destroy the group again");
+
+        hosts.host(1).destroy(1);
+
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "anew");
+        hosts.awaitLines(1, 1, "anew");
     }
 
     @ParameterizedTest

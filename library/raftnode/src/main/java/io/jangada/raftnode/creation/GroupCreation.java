@@ -37,7 +37,7 @@ public record GroupCreation(GroupData data, Peers peers, LogBursts bursts) {
         if (hasReached(stored, generation)) {
             return false;
         }
-        if (stored.lastIndex() == 0 && data.remains().showRunOf(stored, generation)) {
+        if (stored.lastIndex() == 0 && data.remains().haveDataOf(stored, generation)) {
             return false;
         }
         // A member that joins does not know its generation, so this may be the one. After a recovery, only this call begins another.

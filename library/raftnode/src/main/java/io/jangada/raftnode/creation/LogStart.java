@@ -96,8 +96,8 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
         long group = config.group();
         StoredGroup stored = data.stored(group);
         Tombstone tombstone = Tombstone.of(stored);
-        if (tombstone == Tombstone.DESTROYED && data.remains().showRunOf(stored, 0)) {
-            throw olderLog(group); // A destruction leaves no files.
+        if (tombstone == Tombstone.DESTROYED && data.remains().haveDataOf(stored, 0)) {
+            throw snapshotsOfDestroyed(group); // A destruction leaves no files.
         }
         boolean asksToFound = config.start() == GroupStart.NEW
                 && !data.generations().of(group).reaches(stored.hardState().term());
@@ -136,9 +136,11 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
         StoredGroup stored = data.stored(group);
         boolean isCorrupt = !wasGivenUp && stored.hardState().isEmpty()
                 && data.remains().areOnlyCorrupt(group);
-        if (isCorrupt && foundsAlone(config, stored)) { // A recorded loss would also refuse a start from an intact snapshot.
-            throw cannotBeRepaired(group, ". The group's snapshots in "
-                    + data.snapshots().store().directory() + " are corrupt");
+        // A recorded loss would also refuse a start from an intact snapshot.
+        if (isCorrupt && !memberFile.has(group) && foundsAlone(config, stored)) {
+            throw cannotBeRepaired(group, ". The group's newest snapshot in "
+                    + data.snapshots().store().directory()
+                    + " is corrupt: if you have the log or an intact copy, put it back instead");
         }
         boolean hasRun = wasGivenUp || isCorrupt;
         boolean isGone = hasRun
@@ -168,10 +170,11 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
                 + " the group from a backup into new directories" + ending);
     }
 
-    private static IllegalArgumentException olderLog(long group) {
-        return new IllegalArgumentException("this host's log shows group " + group
-                + " as destroyed, but the host has newer snapshots, which may be the last copy of the group's data:"
-                + " put the right log back. If the other members commit writes, you can instead discard the group"
-                + " on this host, and start it with GroupStart.JOIN");
+    private static IOException snapshotsOfDestroyed(long group) {
+        return new IOException("this host's log shows group " + group
+                + " as destroyed, but the host has snapshots of it, which may be the last copy of its data. If the log"
+                + " is outdated, put the right one back. If the other members commit writes, you can instead discard"
+                + " the group on this host, and start it with GroupStart.JOIN. If the log is right, back up the"
+                + " host's directory, and destroy the group again");
     }
 }

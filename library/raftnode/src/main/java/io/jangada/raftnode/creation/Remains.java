@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,10 +34,19 @@ public record Remains(SnapshotDirectory snapshots) {
      * @throws IllegalArgumentException if an earlier generation has left data
      */
     boolean showRunOf(StoredGroup stored, int generation) throws IOException {
-        Optional<EntryId> saved = snapshots.lastSave(stored.group())
-                .filter(Remains::showsRun);
-        Optional<EntryId> reached = snapshotIds(stored.group()).stream()
-                .filter(Remains::showsRun).findFirst().or(() -> saved);
+        return have(stored, generation, Generations::isPastStart);
+    }
+
+    /** As {@link #showRunOf}, but a recovery's first state counts too: it has all data of the generation before it. */
+    boolean haveDataOf(StoredGroup stored, int generation) throws IOException {
+        return have(stored, generation, Remains::hasData);
+    }
+
+    private boolean have(StoredGroup stored, int generation, Predicate<EntryId> counts)
+            throws IOException {
+        Optional<EntryId> saved = snapshots.lastSave(stored.group()).filter(counts);
+        Optional<EntryId> reached = snapshotIds(stored.group()).stream().filter(counts).findFirst()
+                .or(() -> saved);
         if (isDropped(stored)
                 || reached.filter(id -> Generations.of(id.term()) < generation).isPresent()) {
             throw inTheWay(stored.group());
@@ -51,15 +61,15 @@ public record Remains(SnapshotDirectory snapshots) {
                 .toList();
     }
 
-    /** Whether the group has run here, but none of its snapshot files is intact. */
+    /** Whether the group has data here, but only in corrupt snapshots. An intact initial state does not count. */
     boolean areOnlyCorrupt(long group) throws IOException {
-        return snapshots.store().newest(group).isEmpty()
-                && snapshots.store().newestBroken(group).filter(Remains::showsRun)
-                        .isPresent();
+        return snapshots.store().newest(group).map(SnapshotFile::id).filter(Remains::hasData)
+                .isEmpty()
+                && snapshots.store().newestBroken(group).filter(Remains::hasData).isPresent()
+                && snapshots.lastSave(group).filter(Remains::hasData).isEmpty();
     }
 
-    /* A recovery's first state has all data of the generation before it. */
-    private static boolean showsRun(EntryId state) {
+    private static boolean hasData(EntryId state) {
         return Generations.isPastStart(state) || Generations.isRecovered(state.term());
     }
 
