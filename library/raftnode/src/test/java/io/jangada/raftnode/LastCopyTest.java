@@ -221,8 +221,7 @@ class LastCopyTest {
 
     @Test
     void onlyVoterDoesNotFallBackToItsInitialState() throws IOException {
-        Journal first = new Journal();
-        hosts.host(1).create(config(1, NEW, 1), 0, first.snapshot()::writeTo);
+        hosts.host(1).create(config(1, NEW, 1), 0, new Journal().snapshot());
         hosts.begin(1, 1);
         write("acknowledged");
         hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
