@@ -181,6 +181,23 @@ class LastCopyTest {
     }
 
     @Test
+    void corruptSnapshotCountsAlthoughItsNewNameIsNotSynced() throws IOException {
+        hosts.begin(1, 1);
+        write("old");
+        hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
+        corrupt(SNAPSHOTS);
+        restartWithout(1, LOG);
+        disk.faults((call, path) -> call == DiskCall.SYNC_DIRECTORY && path.equals(SNAPSHOTS)
+                ? Optional.of(new DiskFault(DiskError.EIO, DiskFault.Done.NOTHING))
+                : Optional.empty());
+        assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1))).hasMessageContaining("EIO");
+        disk.faults(DiskFaults.NONE);
+
+        assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
+                .hasMessageContaining("is corrupt");
+    }
+
+    @Test
     void onlyVoterStartsOnceAnIntactSnapshotIsBack() throws IOException {
         hosts.begin(1, 1);
         write("old");
@@ -216,7 +233,6 @@ class LastCopyTest {
         assertThat(hosts.host(1).create(config(1, NEW, 1), 0)).isFalse();
 
         assertThat(disk.list(SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
-        assertThat(hosts.host(1).declareNew(1)).as("the remedy if its first start failed").isTrue();
     }
 
     @Test

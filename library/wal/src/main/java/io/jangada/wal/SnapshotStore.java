@@ -352,10 +352,10 @@ public final class SnapshotStore implements AutoCloseable {
                         + " file={0}{1} reason={2}",
                 path, BROKEN_SUFFIX,
                 damaged.getMessage());
+        names.add(path.getFileName() + BROKEN_SUFFIX); // The file may get that name although a call fails.
         disk.rename(path, path.resolveSibling(path.getFileName() + BROKEN_SUFFIX));
         disk.syncDirectory(directory);
         names.remove(String.valueOf(path.getFileName()));
-        names.add(path.getFileName() + BROKEN_SUFFIX);
     }
 
     /* A failed deletion of older files does not matter: the new file is complete. */

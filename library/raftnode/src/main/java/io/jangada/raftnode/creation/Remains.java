@@ -69,7 +69,8 @@ public record Remains(SnapshotDirectory snapshots) {
                 && snapshots.lastSave(group).filter(Remains::hasData).isEmpty();
     }
 
-    private static boolean hasData(EntryId state) {
+    /** Whether a snapshot at {@code state} holds commands that the group has committed. */
+    public static boolean hasData(EntryId state) {
         return Generations.isPastStart(state) || Generations.isRecovered(state.term());
     }
 

@@ -81,7 +81,7 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
             throw Remains.inTheWay(config.group());
         }
         // An interrupted attempt may also leave the export's own state as a save.
-        if (data.snapshots().lastSave(config.group()).filter(Generations::isPastStart)
+        if (data.snapshots().lastSave(config.group()).filter(Remains::hasData)
                 .filter(id -> !id.equals(tail.base().last())).isPresent()) {
             throw Remains.inTheWay(config.group());
         }
