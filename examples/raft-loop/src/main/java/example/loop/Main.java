@@ -49,7 +49,7 @@ public final class Main {
                 new SplittableRandom())) {
             loop.start();
             // The ticks share the loop's thread, so a slow fsync counts as one tick, not as a timeout.
-            var unused = thread.scheduleWithFixedDelay(loop.node::tick, TICK_MILLIS, TICK_MILLIS,
+            var _ = thread.scheduleWithFixedDelay(loop.node::tick, TICK_MILLIS, TICK_MILLIS,
                     TimeUnit.MILLISECONDS);
             http.createContext("/", new HttpApi(loop));
             http.setExecutor(Executors.newVirtualThreadPerTaskExecutor());

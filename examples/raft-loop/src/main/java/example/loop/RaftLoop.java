@@ -156,7 +156,7 @@ final class RaftLoop implements NetworkListener, AutoCloseable {
     private CompletableFuture<Response> await(Command command) {
         var response = new CompletableFuture<Response>();
         waiting.put(command.id(), response);
-        var unused = response.whenComplete((result, failure) -> waiting.remove(command.id()));
+        var _ = response.whenComplete((result, failure) -> waiting.remove(command.id()));
         return response;
     }
 
@@ -292,7 +292,7 @@ final class RaftLoop implements NetworkListener, AutoCloseable {
             return false;
         }
         // The future completes after this handler returns, so the handler must not wait for it.
-        var unused = node.applyConfChange(change);
+        var _ = node.applyConfChange(change);
         if (command.value().isEmpty()) {
             network.forgetPeer(command.member());
         } else {

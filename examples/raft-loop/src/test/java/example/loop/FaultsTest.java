@@ -111,7 +111,7 @@ class FaultsTest {
         });
         long leader = cluster.leader();
         long follower = leader % 3 + 1;
-        var unused = cluster.get(follower, KEY);
+        var _ = cluster.get(follower, KEY);
         cluster.settle();
         cluster.kill(follower);
         cluster.restart(follower);

@@ -190,7 +190,7 @@ final class VirtualCluster {
             for (int i = 0; i < 4; i++) {
                 long id = ids.get(random.nextInt(ids.size()));
                 String key = KEYS.get(random.nextInt(KEYS.size()));
-                var unused = random.nextBoolean() ? put(id, key, 0) : get(id, key);
+                var _ = random.nextBoolean() ? put(id, key, 0) : get(id, key);
                 runTasks(random.nextInt(12));
             }
         }
