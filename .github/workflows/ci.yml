@@ -33,9 +33,10 @@ jobs:
           java-version: 25
           cache: maven
       - name: Install Maven 3.10
+        working-directory: ${{ runner.temp }} # The project itself refuses the runner's older Maven.
         run: |
-          curl -fsSL https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz |
-            tar -xz -C "$RUNNER_TEMP"
+          mvn -B -q dependency:unpack -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin \
+            -DoutputDirectory="$RUNNER_TEMP" -Dproject.basedir="$RUNNER_TEMP"
           echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       - run: mvn -B -ntp verify
 
@@ -64,9 +65,10 @@ jobs:
           distribution: temurin
           java-version: 25
       - name: Install Maven 3.10
+        working-directory: ${{ runner.temp }} # The project itself refuses the runner's older Maven.
         run: |
-          curl -fsSL https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz |
-            tar -xz -C "$RUNNER_TEMP"
+          mvn -B -q dependency:unpack -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin \
+            -DoutputDirectory="$RUNNER_TEMP" -Dproject.basedir="$RUNNER_TEMP"
           echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       - uses: mamba-org/setup-micromamba@v2 # .ci/tools installs some programs from conda-forge.
         with:
