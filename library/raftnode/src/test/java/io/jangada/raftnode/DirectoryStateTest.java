@@ -240,9 +240,7 @@ class DirectoryStateTest {
             group.pass(3);
             survivor.stop();
             List<Path> saves = survivor.saves();
-            for (String name : survivor.disk.list(survivor.directory().resolve("wal"))) {
-                survivor.memory().vanish(survivor.directory().resolve("wal").resolve(name));
-            }
+            loseLog(survivor);
 
             assertThatThrownBy(() -> survivor.open().host().startFrom(export,
                     survivor.config(1).build(), survivor.machine()))
@@ -260,9 +258,7 @@ class DirectoryStateTest {
             only.save();
             List<Path> saves = only.saves();
             only.stop();
-            for (String name : only.disk.list(only.directory().resolve("wal"))) {
-                only.memory().vanish(only.directory().resolve("wal").resolve(name));
-            }
+            loseLog(only);
 
             assertThat(only.open().host().create(only.config(1).build(), 0)).isFalse();
 
@@ -294,6 +290,13 @@ class DirectoryStateTest {
             slow.state.apply(Bytes.utf8("only here"));
             assertThat(group.result(slow.node().compareMembers(Cluster.LONG)).differing())
                     .containsExactly(slow.id);
+        }
+    }
+
+    private static void loseLog(Peer peer) throws IOException {
+        Path log = peer.directory().resolve("wal");
+        for (String name : peer.disk.list(log)) {
+            peer.memory().vanish(log.resolve(name));
         }
     }
 
