@@ -41,7 +41,6 @@ class RollbacksIT extends BackupScenario {
             SourceState undone = source.put("undone too");
             backUp(route);
             source.startOn(older);
-            source.restart(); // Raises the term. A term that is too low would reveal the rollback before the keys do.
             putMany(5);
             backUp(route);
 

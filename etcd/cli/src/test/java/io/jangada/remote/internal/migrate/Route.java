@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class Route implements AutoCloseable {
     private static final byte[] START_TIME = "\nprocess_start_time_seconds "
             .getBytes(StandardCharsets.UTF_8);
+    private static final byte[] ACCEPT_GZIP = "\r\naccept-encoding: gzip"
+            .getBytes(StandardCharsets.UTF_8);
 
     public final Kind kind;
     private final OneMember member;
@@ -80,7 +82,7 @@ public final class Route implements AutoCloseable {
     private void forward(TcpProxy.Connection connection) throws IOException {
         byte[] run = readRun();
         AtomicBoolean isHttp1 = new AtomicBoolean();
-        connection.forward(1 << 20, TcpProxy.Filter.PASS, (piece, count) -> {
+        connection.forward(1 << 20, Route::askForPlainText, (piece, count) -> {
             if (new String(piece, 0, count, StandardCharsets.ISO_8859_1).startsWith("HTTP/1.")) {
                 isHttp1.set(true);
             }
@@ -88,6 +90,15 @@ public final class Route implements AutoCloseable {
             hide(run, piece, count);
             return true;
         });
+    }
+
+    /* The route could not find the start time in compressed metrics. A server ignores the renamed header. */
+    private static boolean askForPlainText(byte[] request, int count) {
+        int at = Bytes.indexOf(Arrays.copyOf(request, count), ACCEPT_GZIP);
+        if (at >= 0) {
+            request[at + "\r\n".length()] = 'x';
+        }
+        return true;
     }
 
     /* The run that Jangada reports, as it appears on the wire. etcd has none. */
