@@ -4,11 +4,15 @@ package io.jangada.remote.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupRevision;
 import io.jangada.remote.internal.backup.FaultyDestination.Fault;
 import io.jangada.remote.internal.chain.FileName;
+import io.jangada.remote.internal.chain.Segment;
+import io.jangada.remote.internal.identity.Identities;
 import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.remote.internal.reader.Side;
 import io.jangada.remote.internal.restore.Moment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,10 +80,31 @@ class BackupPitfallsIT extends BackupScenario {
         source.put("b");
         site.settle(member);
         site.stopAll();
+        assertThat(site.files.chains()).as("%s", site).hasSize(1);
         assertThat(storedRevisions()).extracting(BackupRevision::getNumber).isSorted()
                 .doesNotHaveDuplicates();
-        assertThat(site.files.chains()).hasSize(1);
         assertThat(site.latest()).isEqualTo(source.state());
+    }
+
+    /* Until the chain has a snapshot, only the events in its first segment show that it belongs to this cluster. */
+    @Test
+    void secondCommandJoinsAChainWhoseFirstSegmentRacedWithAWrite() throws IOException {
+        Side side = member.side();
+        BackupHeader start = Identities.present(side).toBuilder().setChain(1)
+                .setRevision(member.put("a", "")).build();
+        Job job = site.job();
+        try (Upkeep upkeep = new Upkeep(job);
+                Recorder first = new Recorder(job, side, upkeep,
+                        new Segment.Link(start, ByteString.EMPTY));
+                Observer observer = new Observer(job, side, start)) {
+            first.follow();
+            first.observe(observer::observe);
+            long later = member.put("b", "");
+            site.await("the later write", () -> first.tip().getRevision() == later);
+            assertThat(first.store()).isEqualTo(Recorder.State.STORED);
+        }
+
+        assertThat(backUp().getChain()).as("%s", site).isOne();
     }
 
     @Test

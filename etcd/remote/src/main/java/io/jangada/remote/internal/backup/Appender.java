@@ -270,10 +270,10 @@ final class Appender implements AutoCloseable {
                     .forEach(id -> Optional.ofNullable(granted.get(id))
                             .ifPresent(ttl -> segment.putKeyTtls(id, ttl)));
         }
-        // A chain without events gets those that the source has named.
+        // A chain without events gets those that the source has named. The watch may have passed this segment by now.
         header.clearLastEvents().addAllLastEvents(
                 tail.events().isEmpty()
-                        ? new Tail(tail.revision(), watches.tail().events()).events()
+                        ? watches.continuity().tail().upTo(tail.revision()).events()
                         : tail.events());
         if (header.getRevision() == round.revision()) {
             header.setTimeMillis(Math.max(header.getTimeMillis(), round.timeMillis()));

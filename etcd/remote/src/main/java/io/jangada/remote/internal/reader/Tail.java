@@ -101,6 +101,12 @@ public record Tail(long revision, List<BackupEvent> events) {
         return new Tail(next.getLast().getKv().getModRevision(), all);
     }
 
+    /** The part of this tail that ends at an {@code earlier} revision. Its events are unknown if this tail has none of that revision. */
+    public Tail upTo(long earlier) {
+        return new Tail(earlier,
+                events.stream().takeWhile(event -> event.getRevision() <= earlier).toList());
+    }
+
     /* One revision can put and delete a key. No read shows both events, so the tail begins after them. */
     private static boolean isOnlyOneOfItsKey(KeyValue changed, List<Event> events) {
         return events.stream().map(Event::getKv)

@@ -142,7 +142,7 @@ public final class Watches implements AutoCloseable {
     /** The last events up to {@link #received}. */
     public Tail tail() {
         long revision = received();
-        return new Tail(revision, continuity.tail().events());
+        return continuity.tail().upTo(revision);
     }
 
     /** Whether the caller must read the revisions before it can follow the source again. */

@@ -40,6 +40,16 @@ class TailTest {
         assertThat(tail.events()).extracting(BackupEvent::getRevision).containsExactly(4L);
     }
 
+    @Test
+    void earlierPartIsKnownOnlyIfItEndsWithAnEvent() {
+        Tail tail = Tail.unknownAt(2).plus(List.of(put("a", 3), put("b", 3)));
+        Tail later = tail.plus(List.of(put("a", 4)));
+
+        assertThat(later.upTo(3)).isEqualTo(tail);
+        assertThat(later.upTo(2)).isEqualTo(Tail.unknownAt(2));
+        assertThat(later.upTo(5)).isEqualTo(Tail.unknownAt(5));
+    }
+
     /** Releases up to 0.6.0 copy the events of an earlier segment. */
     @Test
     void eventsOfAnEarlierRevisionAreUnknown() {
