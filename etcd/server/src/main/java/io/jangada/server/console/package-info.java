@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * The web console: its page, and the answers to the page's requests. Thread-safe.
+ * Serves the web console's page and its data. Thread-safe.
  *
  * <p>Layer: services.
  */

@@ -1,5 +1,5 @@
 /**
- * Questions that only the leader can answer. Other members ask them over the connections between the members. Thread-safe.
+ * Handles the requests that only the leader can serve. Other members forward them over the peer connections. Thread-safe.
  *
  * <p>Layer: services.
  */

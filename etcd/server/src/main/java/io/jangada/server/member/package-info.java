@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * The member as the services see it: its parts, its proposals and its linearizable reads.
+ * Gives the services access to the member's components, proposals and linearizable reads.
  *
  * <p>Layer: services.
  */

@@ -1,5 +1,5 @@
 /**
- * Timelines of single requests: of slow ones, and of those for which the client asks. They show each step with its time. Thread-safe.
+ * Records the timelines of slow requests, and of those that a client traces. A timeline shows each step with its time. Thread-safe.
  *
  * <p>Layer: shared.
  */

@@ -1,4 +1,4 @@
-/** The apply loop's side of a group: gives committed entries and snapshots to the state machine. */
+/** Passes committed entries and snapshots to the state machine, on the apply loop. */
 @NullMarked
 package io.jangada.raftnode.apply;
 

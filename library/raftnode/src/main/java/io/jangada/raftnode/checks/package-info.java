@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Finds out what is wrong with a group: a state machine or a disk that hangs, members that differ, and why it makes no progress. */
+/** Detects a group's problems: a hung state machine or disk, diverged members, and stalled progress. */
 @NullMarked
 package io.jangada.raftnode.checks;
 

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * The introductions in which members tell each other their state. {@code Introductions} sends and receives them, and lists the class for
- * each subject in them.
+ * Exchanges the members' state in {@code Introduction} messages. {@code Introductions} sends and receives them, and lists the class for
+ * each of their subjects.
  */
 @NullMarked
 package io.jangada.raftnode.gossip;

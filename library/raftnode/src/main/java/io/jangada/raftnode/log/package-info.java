@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The log of one group: reads it at the start, hands appends to the log writer, and cuts it behind snapshots. */
+/** Reads a group's log at startup, passes appends to the log writer, and compacts the log. */
 @NullMarked
 package io.jangada.raftnode.log;
 

@@ -1,7 +1,4 @@
-/**
- * The threads and the time of a group: loops that run tasks one after the other, ticks, and a clock that notices when the machine was
- * suspended.
- */
+/** Provides the event loops, the ticks, and a clock that detects a suspended machine. */
 @NullMarked
 package io.jangada.raftnode.loops;
 

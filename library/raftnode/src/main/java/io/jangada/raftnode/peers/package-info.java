@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The other hosts: which there are ({@code Peers}), where ({@code AddressBook}), and in what state ({@code PeerHealth}). */
+/** Tracks the other hosts ({@code Peers}), their addresses ({@code AddressBook}) and their health ({@code PeerHealth}). */
 @NullMarked
 package io.jangada.raftnode.peers;
 

@@ -1,6 +1,4 @@
-/**
- * The snapshots of a group: makes the state durable so that the log can be cut, sends files to followers that lag, and receives them.
- */
+/** Takes a group's snapshots, sends them to lagging followers, and receives them from the leader. */
 @NullMarked
 package io.jangada.raftnode.snapshots;
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** What the parts of a group share: its events, its effects and its state. Begin with {@code GroupEvent}. */
+/** Defines the events, effects and state that a group's components share. Begin with {@code GroupEvent}. */
 @NullMarked
 package io.jangada.raftnode.state;
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The log that all groups share: its writer, its memory, and each group's part as the core reads it. */
+/** Writes and caches the log that all groups share, and gives each core its own entries. */
 @NullMarked
 package io.jangada.raftnode.storage;
 

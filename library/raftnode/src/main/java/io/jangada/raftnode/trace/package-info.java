@@ -1,4 +1,4 @@
-/** When each step of the latest requests happened on this member, and on which thread. */
+/** Records the time and thread of each step of recent requests. */
 @NullMarked
 package io.jangada.raftnode.trace;
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The refusal of a long response to a call that has no client port. */
+/** Refuses a large response if the call did not arrive on a client port. */
 @NullMarked
 package io.jangada.server.answer.internal;
 

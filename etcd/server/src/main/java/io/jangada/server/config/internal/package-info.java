@@ -1,5 +1,5 @@
 /**
- * The sizes that a member takes from its machine. Not an API.
+ * Derives a member's memory sizes and thread counts from its machine. Not an API.
  *
  * <p>Layer: shared.
  */

@@ -1,5 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The questions that servers ask each other with {@code RaftHost.ask}: docs/internals/protocol.md. Begin with {@code ServerQuestion}. */
+/**
+ * Defines the requests that servers send each other with {@code RaftHost.ask}: docs/internals/protocol.md. Begin with
+ * {@code ServerQuestion}.
+ */
 @NullMarked
 package io.jangada.server.internal.protocol;
 

@@ -1,5 +1,5 @@
 /**
- * The timelines that a member keeps, with their errors and the steps of all members. This is no API, and may change in any release.
+ * Keeps the timelines, with their errors and the steps of all members. This is no API, and may change in any release.
  *
  * <p>Layer: shared.
  */

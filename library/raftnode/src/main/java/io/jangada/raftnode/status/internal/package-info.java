@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The values behind the interfaces that describe a group. Not API: the client builds them from its messages. */
+/** Implements the interfaces that report a group's status. Not API: the client builds them from its messages. */
 @NullMarked
 package io.jangada.raftnode.status.internal;
 

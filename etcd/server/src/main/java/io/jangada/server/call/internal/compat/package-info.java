@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The services' side of {@code transport.internal.compat}, which explains it. No member runs this code. */
+/** Connects the services to {@code transport.internal.compat}. No member runs this code. */
 @NullMarked
 package io.jangada.server.call.internal.compat;
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Makes, converts and saves the data of a stopped member: restore, import from etcd and rollback, forced clusters, export. */
+/** Works on a stopped member's data: restores, imports from etcd, rollbacks, forced clusters and exports. */
 @NullMarked
 package io.jangada.server.lifecycle.internal.restore;
 
