@@ -63,7 +63,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Split brain: only some members of {{ $labels.job }} were restored from a snapshot or started with --force-new-cluster. Run jangada doctor with the endpoints of all members."
+          summary: "Split brain: the members of {{ $labels.job }} do not all come from the same restore, import or use of --force-new-cluster. Run jangada doctor with the endpoints of all members."
       - alert: JangadaManyElections
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*jangada.*"}[15m])) > 4
         for: 5m
