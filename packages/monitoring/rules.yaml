@@ -8,7 +8,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not respond to Prometheus. Start the member, or check its log."
+          summary: "{{ $labels.instance }} is not responding to Prometheus. Start the member, or check its log."
       - alert: JangadaNoMajority
         expr: >-
           sum by (job) (up{job=~".*jangada.*", job!~".*continuous-backup.*"}) * 2
@@ -16,7 +16,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Half or more of the members of {{ $labels.job }} are down. Start them."
+          summary: "At least half the members of {{ $labels.job }} are down. Start them."
       # A pod without an address is no target, so it has no "up" at all. The other members still miss it.
       - alert: JangadaMemberUnreachable
         expr: max by (job, Remote) (etcd_network_active_peers{job=~".*jangada.*"}) == 0
@@ -69,7 +69,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The leader of {{ $labels.job }} changes often. Check the members' disks, CPU load and network."
+          summary: "The leader of {{ $labels.job }} is changing frequently. Check the members' disks, CPU load and network."
       - alert: JangadaMemberLags
         expr: >-
           max by (job) (etcd_server_proposals_committed_total{job=~".*jangada.*"} offset 2m)
@@ -95,14 +95,14 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses over 80 % of its database quota. Compact the history, or raise --quota-backend-bytes."
+          summary: "{{ $labels.instance }} is using over 80 % of its database quota. Compact the history, or raise --quota-backend-bytes."
       # The quota does not limit the files.
       - alert: JangadaDiskNearlyFull
         expr: min by (job, instance) (jangada_disk_available_bytes{job=~".*jangada.*"} / jangada_disk_size_bytes) < 0.15
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A disk of {{ $labels.instance }} has less than 15 % free space. Enlarge the disk, or compact the history."
+          summary: "A disk on {{ $labels.instance }} has less than 15 % free space. Enlarge the disk, or compact the history."
       - alert: JangadaCallsFail
         expr: >-
           sum by (job, instance) (rate(grpc_server_handled_total{job=~".*jangada.*", grpc_type="unary",
@@ -111,26 +111,26 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Over 5 % of the calls to {{ $labels.instance }} fail. Run jangada doctor."
+          summary: "Over 5 % of calls to {{ $labels.instance }} are failing. Run jangada doctor."
       # Short waits are the normal way to take turns.
       - alert: JangadaClientsWait
         expr: jangada_scheduler_longest_wait_seconds{job=~".*jangada.*"} >= 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Requests to {{ $labels.instance }} wait a second or more in the {{ $labels.lane }} queue. Run jangada top to see the heaviest clients."
+          summary: "Requests to {{ $labels.instance }} are waiting a second or more in the {{ $labels.lane }} queue. Run jangada top to see the heaviest clients."
       # etcd's Go client does not retry these, so one refusal counts.
       - alert: JangadaClientsRefused
         expr: increase(jangada_scheduler_refusals_total{job=~".*jangada.*"}[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refused requests because of load ({{ $labels.lane }}). Check its log for the client with the most refusals."
+          summary: "{{ $labels.instance }} refused requests because of overload ({{ $labels.lane }}). Check its log for the client with the most refusals."
       - alert: JangadaFewOpenFilesLeft
         expr: process_open_fds{job=~".*jangada.*"} / process_max_fds > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses over 80 % of its open file limit, and may soon refuse connections. Raise the limit."
+          summary: "{{ $labels.instance }} is using over 80 % of its open file limit, and may soon refuse connections. Raise the limit."
   # These rules judge a job, not its instances: a new pod has a new address, and a second command may stand by.
   - name: jangada-backup
     rules:
@@ -151,7 +151,7 @@ groups:
         for: 1h
         labels: {severity: critical}
         annotations:
-          summary: "The backup {{ $labels.job }} has not stored its base snapshot after an hour, so the changes that it is recording cannot be restored yet. Read the backup's log."
+          summary: "The backup {{ $labels.job }} still has no base snapshot after an hour, so its recorded changes cannot be restored yet. Read the backup's log."
       - alert: JangadaBackupSnapshotOverdue
         expr: >-
           time() - max by (job) (max_over_time(jangada_backup_snapshot_timestamp_seconds[10m]) > 0)
@@ -165,13 +165,13 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "The backup {{ $labels.job }} has failed repeatedly for half an hour. Read the backup's log."
+          summary: "The backup {{ $labels.job }} has been failing repeatedly for 30 minutes. Read the backup's log."
       # The 10m cover a restart, after which the process reports 0 until it has listed the destination.
       - alert: JangadaBackupLostHistory
         expr: max by (job) (max_over_time(jangada_backup_incomplete_chains[10m])) > 0
         labels: {severity: critical}
         annotations:
-          summary: "Files of the backup {{ $labels.job }} disappeared before their retention period was over. Run jangada backup verify, and look for a bucket lifecycle rule or a cleanup job that deletes them."
+          summary: "Files disappeared from the backup {{ $labels.job }} before their retention period ended. Run jangada backup verify, and look for a bucket lifecycle rule or a cleanup job that deletes them."
       # A process finds most gaps before its first scrape, so jangada_backup_gaps_total would show no increase.
       - alert: JangadaBackupNewChain
         expr: >-

@@ -68,7 +68,7 @@ final class CommandsReference {
                 + description(command) + aliases
                 + "\n\n"
                 + (wrapsTopLevelCommand(command)
-                        ? "Takes the arguments of [%1$s](#%1$s).\n\n".formatted(command.name())
+                        ? "Takes the same arguments as [%1$s](#%1$s).\n\n".formatted(command.name())
                         : listOnce(name,
                                 arguments(command).stream().filter(one -> !has(shared, one))
                                         .toList()));

@@ -17,7 +17,7 @@ final class TagsReference {
 
     static String text() throws ReflectiveOperationException {
         String retired = PeerMessage.Tags.RETIRED.stream().sorted().map(String::valueOf)
-                .collect(Collectors.joining(", ", "The tags ", " are retired.\n\n"));
+                .collect(Collectors.joining(", ", "Retired tags: ", ".\n\n"));
         return Markdown.section("Control messages",
                 table(PeerMessage.Tags.TABLE, Javadoc.of("library/raftnode", PeerMessage.class))
                         + retired)

@@ -46,7 +46,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--await", paramLabel = "SECONDS", defaultValue = "10", description = "How long to wait for all endpoints to become available (default: ${DEFAULT-VALUE}).")
     private int awaitSeconds;
 
-    @Option(names = "--keep-keys", description = "Overwrite existing keys and keep them afterwards. By default, no key may exist under --prefix, and the benchmark deletes its keys at the end.")
+    @Option(names = "--keep-keys", description = "Overwrite existing keys and keep them afterwards. By default, --prefix must contain no keys, and the benchmark deletes its keys at the end.")
     private boolean keepsKeys;
 
     @Option(names = "--no-preload", description = "Do not write the keys before a read benchmark.")

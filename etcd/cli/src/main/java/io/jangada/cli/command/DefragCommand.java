@@ -30,7 +30,7 @@ public final class DefragCommand implements Callable<Integer> {
     @Mixin
     private EndpointChoice choice = new EndpointChoice();
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Defragment this data directory of a stopped member, instead of the endpoints.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Defragment a stopped member's data directory instead of the endpoints.")
     private String dataDir = "";
 
     @Option(names = "--timeout", hidden = true, description = "Has no effect. Accepted for compatibility with etcdutl.")

@@ -41,7 +41,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin
     private SnapshotPath path = new SnapshotPath();
 
-    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Create the snapshot from this data directory of a stopped member, including all writes in its log. Works offline and leaves the directory unchanged.")
+    @Option(names = "--data-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "Create the snapshot from a stopped member's data directory, including all writes in its log. Works offline and leaves the directory unchanged.")
     private String dataDir = "";
 
     @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "The member's --wal-dir, if any.")

@@ -1,5 +1,5 @@
 /**
- * The membership of the cluster and its changes. Thread-safe: the work is done on the server loop.
+ * Cluster membership and membership changes. Thread-safe: the work is done on the server loop.
  *
  * <p>Layer: services.
  */

@@ -12,7 +12,7 @@ public final class FlagTable {
     /** The columns: name, type, default, use, effect. If the flag is ignored or refused, the last column has the reason. */
     private static final String TABLE = """
             # General
-            config-file | string | | used | Path of a YAML configuration file. If it is set, all other flags and environment variables are ignored.
+            config-file | string | | used | Path of a YAML configuration file. If set, all other flags and environment variables are ignored.
             version | bool | false | used | Prints version information and exits.
             # Member
             name | string | default | used | This member's name in --initial-cluster.
@@ -24,7 +24,7 @@ public final class FlagTable {
             initial-election-tick-advance | bool | true | ignored | a member always starts its first election as soon as it safely can
             listen-peer-urls | urls | http://localhost:2380 | used | Comma-separated URLs to listen on for traffic from other members.
             listen-client-urls | urls | http://localhost:2379 | used | Comma-separated URLs to listen on for gRPC and HTTP clients.
-            listen-client-http-urls | urls | | used | URLs to listen on for HTTP clients only. If it is set, --listen-client-urls serves only gRPC.
+            listen-client-http-urls | urls | | used | URLs to listen on for HTTP clients only. If set, --listen-client-urls serves only gRPC.
             max-snapshots | unsigned | 5 | ignored | etcd has deprecated this flag, and Jangada deletes old snapshots automatically
             max-wals | unsigned | 5 | ignored | Jangada limits the WAL by size (--max-wal-bytes), and deletes old files once a snapshot covers them
             memory-mlock | bool | false | ignored | Jangada does not memory-map its database, so there are no pages to lock
@@ -78,17 +78,17 @@ public final class FlagTable {
             client-cert-file | string | | used | In etcd, the client certificate that the JSON gateway uses. Jangada's gateway needs no certificate, so the file is only validated at startup.
             client-key-file | string | | used | Private key for --client-cert-file.
             client-crl-file | string | | used | Client certificate revocation list (DER or PEM).
-            client-cert-allowed-hostname | string | | used | Comma-separated host names; client certificates must match one.
-            trusted-ca-file | string | | used | CA file for verifying client certificates (PEM). If it is set, every TLS client must present a certificate.
+            client-cert-allowed-hostname | string | | used | Comma-separated host names; a client certificate must match one of them.
+            trusted-ca-file | string | | used | CA file for verifying client certificates (PEM). If set, every TLS client must present a certificate.
             auto-tls | bool | false | used | Generates a self-signed certificate for the client port, unless --cert-file is set. Clients cannot verify this certificate.
             peer-cert-file | string | | used | Peer certificate chain (PEM); reloaded on change.
             peer-key-file | string | | used | Unencrypted private key for --peer-cert-file (PEM).
             peer-client-cert-auth | bool | false | used | Requires peer certificates (mTLS).
             peer-client-cert-file | string | | used | Certificate for outgoing peer connections; defaults to --peer-cert-file.
             peer-client-key-file | string | | used | Private key for --peer-client-cert-file.
-            peer-trusted-ca-file | string | | used | CA file for verifying peer certificates (PEM). If it is set, every peer must present a certificate.
-            peer-cert-allowed-cn | string | | used | Comma-separated common names; peer certificates must match one.
-            peer-cert-allowed-hostname | string | | used | Comma-separated host names; peer certificates must match one.
+            peer-trusted-ca-file | string | | used | CA file for verifying peer certificates (PEM). If set, every peer must present a certificate.
+            peer-cert-allowed-cn | string | | used | Comma-separated common names; a peer certificate must match one of them.
+            peer-cert-allowed-hostname | string | | used | Comma-separated host names; a peer certificate must match one of them.
             peer-auto-tls | bool | false | used | Generates a self-signed certificate for the peer port, unless --peer-cert-file is set. Peers cannot verify this certificate.
             self-signed-cert-validity | unsigned | 1 | used | Validity of self-signed certificates, in years.
             peer-crl-file | string | | used | Peer certificate revocation list (DER or PEM).
@@ -111,14 +111,14 @@ public final class FlagTable {
             log-level | string | info | used | Lowest level to log: debug, info, warn, error, panic or fatal.
             log-format | string | json | used | Format of log lines: json, or console for plain text.
             enable-log-rotation | bool | false | used | Enables log rotation. Exactly one of the --log-outputs must be a file.
-            log-rotation-config-json | string | {"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false} | used | Log rotation settings. The file is rotated when it reaches maxsize MiB. Rotated files are kept for maxage days, up to maxbackups files; 0 means no limit. Set localtime to use local time in their names instead of UTC, and compress to gzip them.
+            log-rotation-config-json | string | {"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false} | used | Log rotation settings. The file is rotated when it reaches maxsize MiB. Rotated files are kept for maxage days, up to maxbackups files; 0 means no limit. With localtime, file names use local time instead of UTC; with compress, rotated files are gzipped.
             warning-unary-request-duration | duration | 300ms | used | If a unary request takes longer than this, the member logs a warning and keeps a trace of the request's steps.
             # Distributed tracing
             enable-distributed-tracing | bool | false | used | Exports OpenTelemetry spans for unary calls.
             distributed-tracing-address | string | localhost:4317 | used | Address of the OpenTelemetry collector (OTLP over gRPC, plaintext by default).
             distributed-tracing-service-name | string | etcd | used | Service name to report in OpenTelemetry spans.
             distributed-tracing-instance-id | string | | used | Instance ID to report in OpenTelemetry spans; defaults to the member's name.
-            distributed-tracing-sampling-rate | number | 0 | used | Number of calls to trace per million. If a client sends a traceparent header, the header decides whether its call is traced.
+            distributed-tracing-sampling-rate | number | 0 | used | Sampling rate, in traced calls per million. If a client sends a traceparent header, the header decides whether its call is traced.
             # Features
             corrupt-check-time | duration | 0s | used | Interval between corruption checks across members; 0 disables them.
             compact-hash-check-time | duration | 1m | used | How often the members' hashes of compacted history are compared, if the CompactHashCheck feature is enabled.
@@ -143,7 +143,7 @@ public final class FlagTable {
             max-pending-response-bytes | number | 0 | used | Memory limit for large responses and watch events that clients have not read yet. Once half of this memory is in use, further large responses and events are delayed. 0 means a quarter of the heap.
             client-stall-timeout | duration | 1m | used | How long a client may stop reading a response before the member aborts the call; 0 disables the timeout.
             max-stream-resets | number | 0 | used | Maximum number of calls that a client may cancel on one connection in 30 s before the member closes the connection; 0 means unlimited, as in etcd.
-            rate-limit-per-user | number | 0 | used | Maximum requests per second for each client; 0 means unlimited. A client is identified by its user name, or else by its certificate name, or else by its address.
+            rate-limit-per-user | number | 0 | used | Maximum requests per second for each client; 0 means unlimited. A client is identified by user name, certificate name or address, in that order.
             rate-limit-methods | string | | used | Maximum requests per second for individual methods, across all clients. Example: Range=1000,Put=500.
             max-wal-bytes | number | 1073741824 | used | Maximum bytes of WAL kept for lagging members. A member that falls further behind receives a snapshot. The WAL can use more disk space than this value, even if you set 0: see docs/reference/limits.md#the-log-on-the-disk.
             corrupt-member-rebuild | bool | false | used | If a corruption check finds that this member's data differs from the majority's, the member rebuilds its data from its peers. The old data is renamed and kept.

@@ -1,5 +1,5 @@
 /**
- * The configuration of a member: etcd's flags, parsed and checked. Immutable values.
+ * A member's configuration: etcd's flags, parsed and checked. Immutable values.
  *
  * <p>Layer: shared.
  */

@@ -1,5 +1,5 @@
 /**
- * The errors that clients see: etcd's codes and texts. Immutable.
+ * The errors that clients see: etcd's codes and messages. Immutable.
  *
  * <p>Layer: shared.
  */

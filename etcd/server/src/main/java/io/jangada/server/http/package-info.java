@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * The released classes that open the client ports. The code that serves their connections is in {@code transport}. Owned by the Netty
+ * The public classes that open the client ports. The code that serves their connections is in {@code transport}. Owned by the Netty
  * loops.
  *
  * <p>Layer: transport.

@@ -1,5 +1,5 @@
 /**
- * The renewal and expiry of leases on the leader, which {@code Renewals} explains. Owned by the server loop.
+ * Renews and expires leases on the leader (see {@code Renewals}). Owned by the server loop.
  *
  * <p>Layer: services.
  */

@@ -24,14 +24,14 @@ record LaneMetrics(Supplier<Load> source) implements MultiCollector {
         Load load = source.get();
         return MetricSnapshots.of(
                 gauge(load, "used",
-                        "Threads (for read queues) or bytes (for other queues) in use by the calls admitted from"
+                        "Threads (for read queues) or bytes (for other queues) in use by calls admitted from"
                                 + " each request queue. The lane label names the queue.",
                         lane -> (double) lane.used()),
                 gauge(load, "capacity",
-                        "Threads (for read queues) or bytes (for other queues) that the calls admitted from each"
-                                + " request queue may use. The lane label names the queue.",
+                        "Threads (for read queues) or bytes (for other queues) available to calls admitted from each"
+                                + " request queue. The lane label names the queue.",
                         lane -> (double) lane.capacity()),
-                gauge(load, "waiting_calls", "Calls that are waiting in each request queue.",
+                gauge(load, "waiting_calls", "Calls waiting in each request queue.",
                         Load.OfLane::waiting),
                 gauge(load, "longest_wait_seconds",
                         "How long the oldest call in each request queue has been waiting.",

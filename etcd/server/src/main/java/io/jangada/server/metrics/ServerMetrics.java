@@ -276,7 +276,7 @@ public final class ServerMetrics {
     public void attachOrigin(long clusterId, Supplier<Optional<String>> origin) {
         GaugeWithCallback.builder().name("jangada_server_origin")
                 .help("Always 1, labeled with the hexadecimal cluster ID and how the cluster was created, for"
-                        + " example by a restore. Absent while the member does not know that, as in a new single-member cluster.")
+                        + " example by a restore. Absent while the origin is unknown, as in a new single-member cluster.")
                 .labelNames("cluster_id", "origin")
                 .callback(gauge -> origin.get()
                         .ifPresent(known -> gauge.call(1, Long.toHexString(clusterId), known)))
@@ -314,7 +314,7 @@ public final class ServerMetrics {
         gauge("jangada_server_reads_pending", "Pending linearizable reads.",
                 () -> member.status().pendingReads());
         total("etcd_server_read_indexes_failed_total",
-                "Read index requests for linearizable reads that were refused.",
+                "Refused read index requests for linearizable reads.",
                 member::readIndexFailures);
         total("etcd_server_slow_read_indexes_total",
                 "Linearizable reads slower than 500 ms.",

@@ -50,7 +50,7 @@ public final class StoreMetrics {
                 "Time to write a batch of changes to the database.", 0.001, 14);
         compactionSteps = histogram(registry,
                 "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-                "Time for which each compaction batch blocked the member from applying entries.", 1,
+                "How long each compaction batch blocked the member from applying entries.", 1,
                 12);
         compactions = histogram(registry,
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",

@@ -1,5 +1,5 @@
 /**
- * The metrics of a member. They have etcd's names if they have etcd's meaning. Any thread may count.
+ * A member's metrics. They have etcd's names if they have etcd's meaning. Any thread may count.
  *
  * <p>Layer: services.
  */

@@ -1,5 +1,5 @@
 /**
- * Records the timelines of slow requests, and of those that a client traces. A timeline shows each step with its time. Thread-safe.
+ * Records timelines for slow requests and for requests that a client traces. A timeline shows each step with its time. Thread-safe.
  *
  * <p>Layer: shared.
  */

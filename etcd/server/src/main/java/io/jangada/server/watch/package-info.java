@@ -1,5 +1,5 @@
 /**
- * Watch streams, fed by the store's hub. Owned by the watch loop.
+ * Watch streams, fed by the store's change events. Owned by the watch loop.
  *
  * <p>Layer: services.
  */

@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which Raft messages of the peers reach a group. {@code MessageGate} takes each message, {@code MessageFilter} has the rules, and
+ * Decides which incoming Raft messages reach a group. {@code MessageGate} takes each message, {@code MessageFilter} has the rules, and
  * {@code Reason} says why each rule exists.
  */
 @NullMarked

@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * A private API for the modules {@code server} and {@code client}. {@code GroupInternals} gives access to running groups, and {@code
+ * A private API for the {@code server} and {@code client} modules. {@code GroupInternals} gives access to running groups, and {@code
  * StoppedHost} to the files of a stopped member. It may change in any release.
  */
 @NullMarked

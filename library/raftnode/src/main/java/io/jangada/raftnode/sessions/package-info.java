@@ -1,5 +1,5 @@
 /**
- * The session table, which deduplicates retried commands, and the check of its clock.
+ * The session table, which deduplicates retried commands, and its clock check.
  */
 @NullMarked
 package io.jangada.raftnode.sessions;

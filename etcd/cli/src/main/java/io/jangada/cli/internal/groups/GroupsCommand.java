@@ -128,7 +128,7 @@ public final class GroupsCommand {
         });
     }
 
-    @Command(name = "compare", description = "Compare the state machines of a group's members. The command fails unless all hold the same data.", mixinStandardHelpOptions = true)
+    @Command(name = "compare", description = "Compare the state machines of a group's members. The command fails unless all members hold the same data.", mixinStandardHelpOptions = true)
     int compare(@Mixin GroupsOptions options,
             @Parameters(paramLabel = "GROUP", description = GROUP) long group)
             throws IOException, InterruptedException {

@@ -49,7 +49,7 @@ public final class UndoCommand implements Callable<Integer> {
             + DestinationOptions.DEST)
     private @Nullable String backup;
 
-    @Option(names = "--chain", paramLabel = "N", description = "Read the history that \"backup list\" shows as chain N. Caution: the command then accepts that history even if it may not belong to this cluster.")
+    @Option(names = "--chain", paramLabel = "N", description = "Read the history that \"backup list\" shows as chain N. Caution: this accepts the history even if it might belong to another cluster.")
     private long chain;
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
@@ -61,7 +61,7 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--ignore-history", description = "Restore each missing key without checking whether it was written again after its deletion.")
     private boolean ignoresHistory;
 
-    @Option(names = "--allow-gaps", description = "Restore the keys even if part of the history after --at is unavailable. The command cannot tell whether the keys changed during that part.")
+    @Option(names = "--allow-gaps", description = "Restore the keys even if part of the history after --at is unavailable. The command cannot tell whether the keys changed during the gap.")
     private boolean allowsGaps;
 
     @Option(names = "--assume-active", description = "Confirm that the Kubernetes namespace was not yet terminating at the point given by --at. The command cannot check this if the Namespace object is encrypted.")

@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whether a call may run: by the member's state, and by the user's permissions. {@code FrontDoor} then passes the call to its
+ * Decides whether a call may run, based on the member's state and the user's permissions. {@code FrontDoor} then passes the call to its
  * service. The services later ask {@code internal.scheduler} for memory and threads.
  */
 @NullMarked

@@ -1,5 +1,5 @@
 /**
- * The classes that the state machine shares with other packages of the server. Not an API.
+ * The classes that the state machine shares with other server packages. Not an API.
  *
  * <p>Layer: state machine.
  */

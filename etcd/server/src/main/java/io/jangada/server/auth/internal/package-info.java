@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Parts of authentication that the server's packages share. This is no API, and may change in any release.
+ * Authentication code shared by the server's packages. This is no API, and may change in any release.
  *
  * <p>Layer: shared.
  */

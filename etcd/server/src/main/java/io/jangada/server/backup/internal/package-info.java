@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Converts the entries of etcd's log for an import. Not a part of the API.
+ * Converts etcd's log entries during an import. Not a part of the API.
  *
  * <p>Layer: services.
  */

@@ -1,5 +1,5 @@
 /**
- * Derives a member's memory sizes and thread counts from its machine. Not an API.
+ * Derives a member's memory sizes and thread counts from the machine's resources. Not an API.
  *
  * <p>Layer: shared.
  */

@@ -1,4 +1,4 @@
-/** The table of the methods that clients can call. No API. */
+/** The table of methods that clients can call. No API. */
 @NullMarked
 package io.jangada.server.internal.methods;
 

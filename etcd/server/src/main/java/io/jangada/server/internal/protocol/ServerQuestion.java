@@ -108,7 +108,7 @@ public sealed interface ServerQuestion {
     }
 
     /**
-     * Asks a peer for its steps of a traced request.
+     * Asks a peer which steps it recorded for a traced request.
      *
      * <p>{@link PeerSteps} encodes the answer. Add no field: a member of version 2 would not answer.
      *
@@ -128,7 +128,7 @@ public sealed interface ServerQuestion {
     }
 
     /**
-     * Asks a peer for its figures in the console.
+     * Asks a peer for the statistics that the console displays.
      *
      * <p>The answer is a JSON object. Add no field: a member of version 2 would not answer.
      */
@@ -138,7 +138,7 @@ public sealed interface ServerQuestion {
     }
 
     /**
-     * Asks a voter for its steps in the latest elections.
+     * Asks a voter which steps it recorded in recent elections.
      *
      * <p>The answer is a JSON array of {@code ElectionStep}s.
      */

@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which call of which client may use memory, reader threads and the log.
+ * Decides which client calls may use memory, reader threads and the log.
  * {@link io.jangada.server.internal.scheduler.Scheduler} explains how.
  *
  * <p>This package cannot move, because {@code ServerMetrics.attachLoad} was released with one of its types.

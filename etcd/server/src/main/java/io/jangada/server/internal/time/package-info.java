@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The schedule of periodic checks. Not API. */
+/** Schedules periodic checks. Not API. */
 @NullMarked
 package io.jangada.server.internal.time;
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The code behind the released services, with one subpackage for each job. This package only helps the services to respond. */
+/** The code behind the public service classes, with one subpackage per responsibility. This package only helps the services to respond. */
 @NullMarked
 package io.jangada.server.services.internal;
 

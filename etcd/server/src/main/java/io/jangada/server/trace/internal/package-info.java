@@ -1,5 +1,5 @@
 /**
- * Keeps the timelines, with their errors and the steps of all members. This is no API, and may change in any release.
+ * Stores request timelines, including errors and every member's steps. This is no API, and may change in any release.
  *
  * <p>Layer: shared.
  */

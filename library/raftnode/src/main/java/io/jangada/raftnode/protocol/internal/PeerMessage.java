@@ -190,7 +190,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A peer tells a member what it has recorded of that member, which then checks its own disk for a loss.
+     * A peer sends a member its records about that member, so the member can detect its own data loss.
      *
      * <p>The peer answers a {@link Report} if the member asks, seems to have lost data, or must learn how far its repair is.
      *
@@ -291,7 +291,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A peer confirms a {@link ReportPage}.
+     * A peer acknowledges a {@link ReportPage}.
      *
      * <p>The page has this {@code number}, and belongs to the receiver's {@code run}.
      *
@@ -311,7 +311,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A peer that lacks pages, for example after its restart, asks a host for all of them.
+     * A peer that is missing report pages, for example after restarting, asks a host to resend all pages.
      *
      * <p>It answers an introduction that leaves the host's groups to pages.
      */
@@ -348,7 +348,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A host shows that it is alive, for all groups that it shares with the receiver.
+     * A host sends one heartbeat for all groups that it shares with the receiver.
      *
      * <p>Two hosts exchange it if either runs several groups: four times per election timeout, and whenever the sender's table changes.
      *
@@ -394,7 +394,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A leader asks a possible successor which groups it would take.
+     * A leader asks a possible successor which groups it is willing to lead.
      *
      * <p>Once a second, it sends an offer without groups, which only asks how many groups the receiver leads.
      *
@@ -477,7 +477,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A peer answers a request that has the same {@code number}.
+     * A peer responds to the request with the same {@code number}.
      *
      * <p>Its body has the same limit as that of a {@link Question}.
      */
@@ -508,7 +508,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A survivor that plans a disaster recovery asks where each peer's log ends.
+     * A surviving member planning a disaster recovery asks where each peer's log ends.
      *
      * <p>The {@link Answer} has the ID of the last entry, or is empty if the receiver does not run the group. Since version 6, three fields
      * follow: whether the receiver was removed while the sender was a member, its commit index, and whether it has lost data.
@@ -540,7 +540,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A host tells the waiting founders that an operator has declared their group new.
+     * A host tells a group's waiting initial members that an operator has declared the group new.
      *
      * <p>The message is for the receiver's {@code run}, and for the group whose log begins after {@code first}. The {@link Answer} is empty
      * if the receiver has restarted, or does not run the group.
@@ -587,7 +587,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** A peer confirms {@link Superseded}, and lists the recoveries that its {@code run} now knows. */
+    /** A peer acknowledges {@link Superseded}, and lists the recoveries known to its current process ({@code run}). */
     record LineageKnown(Run run, long group, Lineage lineage) implements PeerMessage {
         @Override
         public void write(FieldWriter out) {

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Works on a stopped member's data: restores, imports from etcd, rollbacks, forced clusters and exports. */
+/** Operations on a stopped member's data: restore, etcd import and its rollback, {@code --force-new-cluster} and export. */
 @NullMarked
 package io.jangada.server.lifecycle.internal.restore;
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Finds out what fills the quota, for {@code jangada du}, the doctor and the console. */
+/** Analyzes quota usage for {@code jangada du}, {@code jangada doctor} and the console. */
 @NullMarked
 package io.jangada.server.services.internal.space;
 

@@ -1,4 +1,4 @@
-/** Serves gRPC's calls without gRPC's server: on Netty's HTTP/2 codec, and within the process (ADR 31). */
+/** Serves gRPC calls without grpc-java's server, over Netty's HTTP/2 codec or in-process (ADR 31). */
 @NullMarked
 package io.jangada.server.transport.internal.calls;
 
