@@ -14,9 +14,9 @@ import static io.jangada.remote.internal.migrate.Action.WAIT;
 import java.util.Optional;
 
 /**
- * The states that two clusters can be in, and what each command does in them. docs/server/moving.md has their meaning and advice.
+ * The states that two clusters can be in, and what each command does in them. docs/server/moving.md lists them with their meaning.
  *
- * <p>An advice has commands in backticks, which {@link Look#advice} spells out.
+ * <p>The advice has commands in backticks, which {@link Look#advice} spells out. "swapped" exchanges the source and the target.
  */
 enum State {
     READY(FOLLOW, SWITCH, OPEN_SOURCE, REFUSE,

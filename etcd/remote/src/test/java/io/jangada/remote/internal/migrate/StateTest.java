@@ -21,8 +21,7 @@ class StateTest {
     @Test
     void manualHasTheTable() throws IOException {
         String rows = Stream.of(State.values())
-                .map(state -> String.join(" | ", "| " + state.words(), state.meaning,
-                        state.advice + " |"))
+                .map(state -> "| " + state.words() + " | " + state.meaning + " |")
                 .collect(Collectors.joining("\n"));
 
         assertThat(Files.readString(Path.of("../../docs/server/moving.md"))).contains(rows);
