@@ -63,7 +63,7 @@ final class SnapshotNames {
     /** The last snapshot of {@code group} whose name has got {@code suffix}. */
     Optional<String> lastRenamed(long group, String suffix) {
         return backwards(all(group)).stream()
-                .filter(name -> name.equals(completeName(name) + suffix)
+                .filter(name -> name.endsWith(suffix) && name.startsWith(completeName(name))
                         && isSnapshot(completeName(name)))
                 .findFirst();
     }

@@ -347,15 +347,24 @@ public final class SnapshotStore implements AutoCloseable {
     }
 
     private void setAside(Path path, SnapshotDamagedException damaged) throws IOException {
+        String name = freeBrokenName(path);
         LOGGER.log(Level.WARNING,
                 "a corrupt snapshot is set aside and will not be used; check the disk"
-                        + " file={0}{1} reason={2}",
-                path, BROKEN_SUFFIX,
-                damaged.getMessage());
-        names.add(path.getFileName() + BROKEN_SUFFIX); // The file may get that name although a call fails.
-        disk.rename(path, path.resolveSibling(path.getFileName() + BROKEN_SUFFIX));
+                        + " file={0} reason={1}",
+                directory.resolve(name), damaged.getMessage());
+        names.add(name); // The file may get that name although a call fails.
+        disk.rename(path, directory.resolve(name));
         disk.syncDirectory(directory);
         names.remove(String.valueOf(path.getFileName()));
+    }
+
+    /* An operator may put back a copy that is corrupt too. The earlier file may be the better one. */
+    private String freeBrokenName(Path path) throws IOException {
+        String name = path.getFileName() + BROKEN_SUFFIX;
+        for (int number = 2; disk.exists(directory.resolve(name)); number++) {
+            name = path.getFileName() + "." + number + BROKEN_SUFFIX;
+        }
+        return name;
     }
 
     /* A failed deletion of older files does not matter: the new file is complete. */

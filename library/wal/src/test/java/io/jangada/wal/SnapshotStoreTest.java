@@ -232,6 +232,24 @@ class SnapshotStoreTest {
     }
 
     @Test
+    void secondDamagedCopyDoesNotReplaceTheFirst() throws IOException {
+        SnapshotFile file = write(open(), 1, ID, state(300));
+        disk.flipBit(file.path(), 40, 0);
+        assertThat(open().newest(1)).isEmpty();
+        disk.create(file.path()).close();
+
+        assertThat(open().newest(1)).isEmpty();
+
+        Path first = Path.of(file.path() + ".broken");
+        assertThat(open().broken()).containsExactlyInAnyOrder(first,
+                Path.of(file.path() + ".2.broken"));
+        disk.delete(first);
+        assertThat(open().newestBroken(1)).hasValue(ID);
+        open().deleteGroup(1);
+        assertThat(disk.list(DIRECTORY)).isEmpty();
+    }
+
+    @Test
     void anyFlippedBitAndAnyMissingEndIsFound() throws IOException {
         SnapshotFile file = write(open(), 1, ID, state(300));
         for (long at = 0; at < file.bytes(); at++) {
