@@ -94,7 +94,7 @@ public final class RaftHost implements AutoCloseable {
      * @param machine of the kind that made the export. The call replaces any state that it has
      * @throws IOException if the disk fails, or the file is no intact export
      * @throws IllegalArgumentException if the export has this host's cluster ID, if {@code config} has other members, if the group has
-     *     begun on this host, and as {@link #start} does
+     *     begun on this host or has other snapshots there, and as {@link #start} does
      * @throws IllegalStateException if the host is closed, now or meanwhile
      */
     public <R> RaftNode<R> startFrom(Path export, GroupConfig config, StateMachine<R> machine)

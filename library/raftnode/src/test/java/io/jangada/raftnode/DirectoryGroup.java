@@ -177,6 +177,14 @@ final class DirectoryGroup implements AutoCloseable {
             open().start();
         }
 
+        /** For a stopped member with a disk in memory. */
+        void loseLog() throws IOException {
+            Path log = directory().resolve("wal");
+            for (String name : disk.list(log)) {
+                memory().vanish(log.resolve(name));
+            }
+        }
+
         void save() {
             result(node().takeSnapshot());
         }

@@ -225,32 +225,6 @@ class DirectoryStateTest {
     }
 
     @Test
-    void anExportDoesNotReplaceARecoveredSaveWithoutItsLog() throws IOException {
-        try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
-            Peer survivor = group.leader();
-            group.write("a");
-            Path export = exportOfAnotherCluster(survivor.memory());
-            group.peers.stream().filter(peer -> peer != survivor).forEach(Peer::stop);
-            group.peers.retainAll(List.of(survivor));
-            group.pass(10);
-            RecoveryPlan plan = group.result(survivor.node().planRecovery());
-            group.result(survivor.host().stop(1));
-            survivor.host().recover(plan);
-            survivor.start();
-            group.pass(3);
-            survivor.stop();
-            List<Path> saves = survivor.saves();
-            loseLog(survivor);
-
-            assertThatThrownBy(() -> survivor.open().host().startFrom(export,
-                    survivor.config(1).build(), survivor.machine()))
-                    .hasMessageContaining("may be the last copy");
-
-            assertThat(survivor.saves()).isNotEmpty().isEqualTo(saves);
-        }
-    }
-
-    @Test
     void aSaveWithoutItsLogIsKept() throws IOException {
         try (var group = new DirectoryGroup(home, 1, MemoryDisk::new)) {
             Peer only = group.leader();
@@ -258,7 +232,7 @@ class DirectoryStateTest {
             only.save();
             List<Path> saves = only.saves();
             only.stop();
-            loseLog(only);
+            only.loseLog();
 
             assertThat(only.open().host().create(only.config(1).build(), 0)).isFalse();
 
@@ -290,27 +264,6 @@ class DirectoryStateTest {
             slow.state.apply(Bytes.utf8("only here"));
             assertThat(group.result(slow.node().compareMembers(Cluster.LONG)).differing())
                     .containsExactly(slow.id);
-        }
-    }
-
-    private static void loseLog(Peer peer) throws IOException {
-        Path log = peer.directory().resolve("wal");
-        for (String name : peer.disk.list(log)) {
-            peer.memory().vanish(log.resolve(name));
-        }
-    }
-
-    private Path exportOfAnotherCluster(MemoryDisk target) throws IOException {
-        try (var other = new DirectoryGroup(Files.createDirectory(home.resolve("other")), 0,
-                MemoryDisk::new)) {
-            Peer only = other.add(GroupStart.NEW);
-            only.clusterId = 8;
-            only.open().start();
-            other.write("other");
-            Path export = home.resolve("export");
-            other.result(only.node().export(export));
-            target.putBack(export, only.memory());
-            return export;
         }
     }
 }

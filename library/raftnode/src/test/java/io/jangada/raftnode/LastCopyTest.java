@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -250,6 +251,18 @@ class LastCopyTest {
     }
 
     @Test
+    void onlyVoterDoesNotStartEmptyBesideItsCorruptInitialState() throws IOException {
+        hosts.host(1).create(config(1, NEW, 1), 0, new Journal().snapshot());
+        hosts.begin(1, 1);
+        write("acknowledged");
+        corrupt(SNAPSHOTS);
+        restartWithout(1, LOG);
+
+        assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
+                .hasMessageContaining("is corrupt");
+    }
+
+    @Test
     void snapshotsThatComeBackAfterADestructionNeedAnotherOne() throws IOException {
         hosts.begin(1, 1);
         write(LINES);
@@ -312,9 +325,9 @@ class LastCopyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void exportDoesNotReplaceTheSnapshotsOfAGroupThatHasRunFromIt(boolean areCorrupt)
-            throws IOException {
+    @CsvSource({"true, false", "true, true", "false, false"})
+    void exportDoesNotReplaceTheSnapshotsOfAGroupThatHasRunFromIt(boolean hasLaterSnapshot,
+            boolean areCorrupt) throws IOException {
         hosts.begin(1, 1);
         write("old");
         hosts.cluster.result(hosts.node(1, 1).export(EXPORT));
@@ -323,7 +336,9 @@ class LastCopyTest {
         RaftNode<Integer> node = hosts.open(1).startFrom(EXPORT, config(1, NEW, 1), new Journal());
         hosts.pause();
         hosts.cluster.succeed(node.propose(Journal.line("new")));
-        hosts.cluster.result(node.takeSnapshot());
+        if (hasLaterSnapshot) {
+            hosts.cluster.result(node.takeSnapshot());
+        }
         restartWithout(1, Path.of("/new/wal"));
         List<String> snapshots = areCorrupt
                 ? corrupt(Path.of("/new/snap"))

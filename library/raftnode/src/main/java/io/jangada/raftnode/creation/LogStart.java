@@ -140,8 +140,8 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
         if (isCorrupt && !memberFile.has(group) && foundsAlone(config, stored)) {
             throw cannotBeRepaired(group, ". The group's newest snapshot in "
                     + data.snapshots().store().directory()
-                    + " is corrupt: if you have the log or an intact copy, put it back instead."
-                    + " If the group then elects no leader, recover it");
+                    + " is corrupt: if you have an intact copy, or a log that was never compacted, put it back instead,"
+                    + " and open the host again. If the group then elects no leader, recover it");
         }
         boolean hasRun = wasGivenUp || isCorrupt;
         boolean isGone = hasRun

@@ -61,16 +61,22 @@ public record Remains(SnapshotDirectory snapshots) {
                 .toList();
     }
 
-    /** Whether the group has data here, but only in corrupt snapshots. An intact initial state does not count. */
+    /**
+     * Whether the group has data here, but only in corrupt snapshots. An intact initial state makes up for a corrupt one, but not for
+     * corrupt commands.
+     */
     boolean areOnlyCorrupt(long group) throws IOException {
-        return snapshots.store().newest(group).map(SnapshotFile::id).filter(Remains::hasData)
-                .isEmpty()
-                && snapshots.store().newestBroken(group).filter(Remains::hasData).isPresent()
-                && snapshots.lastSave(group).filter(Remains::hasData).isEmpty();
+        Optional<EntryId> intact = snapshots.store().newest(group).map(SnapshotFile::id);
+        Optional<EntryId> corrupt = snapshots.store().newestBroken(group);
+        Predicate<EntryId> counts = corrupt.filter(Remains::hasData).isPresent()
+                ? Remains::hasData
+                : id -> !Generations.isEmptyStart(id);
+        return corrupt.filter(counts).isPresent() && intact.filter(counts).isEmpty()
+                && snapshots.lastSave(group).filter(counts).isEmpty();
     }
 
-    /** Whether a snapshot at {@code state} holds commands that the group has committed. */
-    public static boolean hasData(EntryId state) {
+    /* Whether a snapshot at this position holds commands that the group has committed. */
+    private static boolean hasData(EntryId state) {
         return Generations.isPastStart(state) || Generations.isRecovered(state.term());
     }
 

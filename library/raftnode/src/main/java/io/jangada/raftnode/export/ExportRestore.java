@@ -23,6 +23,8 @@ import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -75,16 +77,10 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
         }
         LogTail tail = head.tail().skipping(config, standIn);
         long term = Generations.inFirstRange(tail.last().term());
-        // An interrupted attempt leaves a snapshot of this term. A group that has run from it has a higher one.
-        if (data.remains().snapshotIds(config.group()).stream()
-                .anyMatch(id -> id.term() != term || id.index() < GAP_MIN)) {
+        if (!hasOnlyLeftovers(config.group(), tail.base().last(), term)) {
             throw Remains.inTheWay(config.group());
         }
-        // An interrupted attempt may also leave the export's own state as a save.
-        if (data.snapshots().lastSave(config.group()).filter(Remains::hasData)
-                .filter(id -> !id.equals(tail.base().last())).isPresent()) {
-            throw Remains.inTheWay(config.group());
-        }
+        data.snapshots().restoreMark(config.group()).set();
         data.snapshots().maybeAttach(data.stored(config.group()), machine, random);
         // A state machine may rely on these two calls coming first.
         boolean isPersistent = machine.isPersistent();
@@ -111,5 +107,20 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
                         + " oldCluster=" + Long.toHexString(head.clusterId()) + " oldGroup="
                         + head.group() + " oldLast=" + tail.last() + " index=" + first.index());
         return first;
+    }
+
+    /*
+     * Any file that no interrupted attempt has left may be the group's last copy. An attempt leaves a snapshot of the new term, and the
+     * export's own state as a save. Files at other positions were put there afterwards, or belong to another export.
+     */
+    private boolean hasOnlyLeftovers(long group, EntryId exported, long term) throws IOException {
+        List<EntryId> snapshots = data.remains().snapshotIds(group);
+        Optional<EntryId> save = data.snapshots().lastSave(group)
+                .filter(id -> !Generations.isEmptyStart(id));
+        if (!data.snapshots().restoreMark(group).isSet()) {
+            return snapshots.isEmpty() && save.isEmpty();
+        }
+        return snapshots.stream().allMatch(id -> id.term() == term && id.index() >= GAP_MIN)
+                && save.filter(id -> Generations.isPastStart(id) && !id.equals(exported)).isEmpty();
     }
 }

@@ -251,6 +251,7 @@ public final class LifeCycle {
             ConfigChecks.compareAddresses(config, settings.memberId(), transport.boundAddresses(),
                     bursts);
         }
+        data.snapshots().restoreMark(group).clear();
         RunningNode<R> node = assembly.of(config, machine, agreement, choice);
         groups.add(node);
         node.start();

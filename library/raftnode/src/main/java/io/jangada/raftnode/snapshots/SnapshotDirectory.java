@@ -44,6 +44,11 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
         return new FirstStateFile(sets(group, SAVES_SUFFIX, 0, null));
     }
 
+    /** The mark of an unfinished restore. Like the {@link #firstState}, it lies among the saves. */
+    public RestoreMark restoreMark(long group) {
+        return new RestoreMark(sets(group, SAVES_SUFFIX, 0, null));
+    }
+
     /** The position of the last save of a group that does not run. Blocks. */
     public Optional<EntryId> lastSave(long group) throws IOException {
         return new Saves(sets(group, SAVES_SUFFIX, 0, null), EntryId.ZERO).storedPosition();
