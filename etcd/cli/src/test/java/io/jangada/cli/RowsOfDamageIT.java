@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,6 +92,32 @@ class RowsOfDamageIT {
     @Row("the state is damaged, and this member began alone")
     void damagedStateAlone(Scene scene) throws Exception {
         scene.assertRefused(scene.host("m1").serve().damage("member/db", "CURRENT", "MANIFEST"));
+    }
+
+    @Row("the log and the state do not match")
+    void missingLog(Scene scene) throws Exception {
+        List<Host> hosts = scene.cluster(3);
+        assertThat(scene.doctorServer(without("member/wal", hosts.getLast())).output())
+                .containsPattern("warning +data +the log and the state do not match");
+
+        Host alone = scene.host("alone").serve();
+        scene.assertRefused(without("member/wal", alone));
+    }
+
+    /** The log of a restored member starts after its state. */
+    @Row("the log starts after entry")
+    void missingState(Scene scene) throws Exception {
+        Host host = scene.cluster(1).getFirst();
+        host.restore(host.save());
+        assertThat(scene.doctorServer(host).output()).containsPattern("ok +data");
+
+        scene.assertRefused(without("member/db", host.serve()));
+    }
+
+    private static Host without(String directory, Host host) throws IOException {
+        host.close();
+        Folders.delete(host.path(directory));
+        return host;
     }
 
     @Row("the state cannot be read")

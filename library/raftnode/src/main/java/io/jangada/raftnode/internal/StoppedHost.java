@@ -21,6 +21,7 @@ import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.log.TailEnd;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
@@ -34,6 +35,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -63,8 +65,36 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      * @throws IOException as {@link Wal#open}
      */
     public boolean hasLog(long group) throws IOException {
-        return !disk.list(walDirectory).isEmpty() && Wal
-                .readLazily(disk, walDirectory, WalConfig.DEFAULT, identity, group).lastIndex() > 0;
+        return readLog(group).filter(log -> log.lastIndex() > 0).isPresent();
+    }
+
+    /**
+     * Why a start would find that the log does not fit a state at {@code appliedIndex}. Reads the whole log, and changes nothing. So it
+     * opens no snapshot, and assumes that an existing one closes a gap.
+     *
+     * @throws IOException as {@link Wal#open}
+     */
+    public Optional<String> mismatch(long group, long appliedIndex) throws IOException {
+        Optional<StoredGroup> log = readLog(group);
+        long lastIndex = log.map(StoredGroup::lastIndex).orElse(0L);
+        if (appliedIndex > lastIndex) {
+            return Optional.of("the state has applied entry " + appliedIndex + ", but the log in "
+                    + walDirectory + " ends at entry " + lastIndex);
+        }
+        boolean hasSnapshot = disk.list(snapshotDirectory).stream()
+                .anyMatch(name -> name.endsWith(".snap"));
+        return log.map(stored -> stored.mark().id())
+                .filter(mark -> appliedIndex < mark.index() && !Generations.isEmptyStart(mark)
+                        && !hasSnapshot)
+                .map(mark -> "the log starts after entry " + mark.index()
+                        + ", but the state has applied only entry " + appliedIndex);
+    }
+
+    private Optional<StoredGroup> readLog(long group) throws IOException {
+        return disk.list(walDirectory).isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        Wal.readLazily(disk, walDirectory, WalConfig.DEFAULT, identity, group));
     }
 
     /**

@@ -3,8 +3,10 @@ package io.jangada.server.lifecycle.internal;
 
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.backend.CorruptBackendException;
+import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
+import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.Quarantine;
@@ -16,6 +18,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Reads a stopped member in the order of a start, and lets {@link StateRepair} judge what it finds. It changes no file. For one thread,
@@ -26,6 +30,8 @@ final class StoredData {
     private final DataDirectory.Identity identity;
     private final Quarantine quarantine;
     private final List<String> losses = new ArrayList<>();
+    /** Empty if the state cannot be read. */
+    private OptionalLong appliedIndex = OptionalLong.empty();
 
     private StoredData(ServerConfig config) throws StartException, IOException {
         this.config = config;
@@ -60,6 +66,8 @@ final class StoredData {
         }
         try (MvccStore store = StoredMember.state(config)) {
             StoredMember.refuseIfRemoved(store, identity.memberId());
+            appliedIndex = OptionalLong.of(store.meta(AppliedRecord.NAME).map(AppliedRecord::decode)
+                    .orElse(AppliedState.NONE).index());
             return StateRepair.storedPeerUrls(store);
         } catch (CorruptBackendException damaged) {
             StateRepair.requireOthers(StateRepair.peerUrls(identity, quarantine, Map.of()),
@@ -73,7 +81,11 @@ final class StoredData {
     private void checkLog(Map<Long, List<String>> stored) throws StartException, IOException {
         StoppedHost host = StoredMember.host(config, identity);
         try {
-            boolean ignored = host.hasLog(DataDirectory.GROUP);
+            if (appliedIndex.isPresent()) {
+                checkFit(host, stored);
+            } else {
+                boolean ignored = host.hasLog(DataDirectory.GROUP);
+            }
         } catch (WalCorruptException damaged) {
             if (StateRepair.isAlone(StateRepair.peerUrls(identity, quarantine, stored))
                     || host.isOnlyVoter()) {
@@ -81,5 +93,17 @@ final class StoredData {
             }
             losses.add("the log is corrupt: " + damaged.getMessage());
         }
+    }
+
+    /* A missing state lists no members, so only the address file can show that this member is alone. */
+    private void checkFit(StoppedHost host, Map<Long, List<String>> stored)
+            throws StartException, IOException {
+        Optional<String> mismatch = host.mismatch(DataDirectory.GROUP, appliedIndex.orElseThrow())
+                .map(why -> "the log and the state do not match: " + why);
+        if (mismatch.isPresent() && (stored.size() == 1 || host.isOnlyVoter())) {
+            throw new StartException(mismatch.get()
+                    + ". No other member can repair this one: put the missing files back, or restore a backup");
+        }
+        mismatch.ifPresent(losses::add);
     }
 }
