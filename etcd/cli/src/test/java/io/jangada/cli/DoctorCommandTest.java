@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code jangada doctor} with real directories, ports, certificates and a member. Warnings about this machine's disk or limits may come. */
 @Tag("slow")
@@ -59,6 +61,16 @@ class DoctorCommandTest {
                 "space",
                 "fsync", "clock", "open files", "ports", "names");
         assertThat(folder).isEmptyDirectory();
+    }
+
+    /** An unset variable in a script gives an empty list. */
+    @ParameterizedTest
+    @ValueSource(strings = {"doctor", "top", "defrag", "endpoint health", "endpoint status",
+        "endpoint hashkv"})
+    void commandWithoutEndpointsFails(String command) {
+        Program.Result result = Program.here((command + " --endpoints=").split(" "));
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.output()).contains("no available endpoints");
     }
 
     @Test

@@ -51,6 +51,7 @@ final class EndpointChoice {
 
     /** A new client for the chosen endpoints. With {@code --cluster}, the first member that answers names the endpoints of all members. */
     EtcdClient chosen(EtcdClient etcd) {
+        etcd.requireEndpoints();
         if (!cluster) {
             return etcd.of(etcd.endpoints());
         }

@@ -53,6 +53,7 @@ public final class TopCommand implements Callable<Integer> {
     }
 
     private void list(EtcdClient etcd, Printer printer) {
+        etcd.requireEndpoints();
         List<TopAnswer.Of> answers = new ArrayList<>();
         for (String endpoint : etcd.endpoints()) {
             try {

@@ -61,6 +61,7 @@ final class Surveyor implements LeaderComparison.Calls, AutoCloseable {
     }
 
     Survey survey() {
+        etcd.requireEndpoints();
         etcd.endpoints().forEach(this::ask);
         List<Member> members = members();
         for (Member member : members) {

@@ -334,14 +334,19 @@ public final class EtcdClient implements AutoCloseable {
         return channel;
     }
 
+    /** Throws a {@link CommandFailure} if the list of endpoints is empty. Otherwise a command that visits each one would succeed. */
+    public void requireEndpoints() {
+        if (channels.isEmpty()) {
+            throw CommandFailure.badConnection("etcdclient: no available endpoints");
+        }
+    }
+
     /**
      * The endpoint to use. A single endpoint is used without a check, since requests wait for it. Of several endpoints, the first that
      * answers is used, even if it answers with an error.
      */
     private String findServing() {
-        if (channels.isEmpty()) {
-            throw CommandFailure.badConnection("etcdclient: no available endpoints");
-        }
+        requireEndpoints();
         if (channels.size() == 1) {
             return channels.keySet().iterator().next();
         }
