@@ -85,9 +85,9 @@ final class CommandsReference {
                         Collectors.toList()));
         StringBuilder text = new StringBuilder(list(byCommand.getOrDefault(command, List.of())));
         byCommand.remove(command);
-        byCommand.forEach((other, flags) -> text.append("As in [%s](#%s): %s.\n\n".formatted(other,
-                other.replace(' ', '-'),
-                flags.stream().map(CommandsReference::usage).collect(Collectors.joining(", ")))));
+        byCommand.forEach((other, flags) -> text.append("Also accepts %s; see [%s](#%s).\n\n".formatted(
+                flags.stream().map(CommandsReference::usage).collect(Collectors.joining(", ")),
+                other, other.replace(' ', '-'))));
         return text.toString();
     }
 

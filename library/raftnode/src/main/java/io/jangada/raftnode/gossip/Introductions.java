@@ -42,8 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <li>{@link PeerRemovals}: was a peer removed without knowing it?
  * </ul>
  *
- * <p>A peer gets an introduction first on each connection, then once a second, and after a change that it waits for. While an introduction asks
- * about lost data, the peer gets one at each tick of 100 ms. A host with several groups leaves them to {@link ReportPage}s.
+ * <p>A peer gets an introduction first on each connection, and then once a second. It gets one at once when a group starts, when a repair
+ * makes progress, or when {@code fullDisks}, {@code stalls} or {@code isLazy} changes. While an introduction asks about lost data, the peer
+ * gets one at each tick of 100 ms. A host with several groups leaves them to {@link ReportPage}s.
  *
  * <p>A tick looks only at the groups that were {@linkplain #touch touched}, so sleeping groups cost nothing.
  *
