@@ -251,8 +251,8 @@ public final class LifeCycle {
             ConfigChecks.compareAddresses(config, settings.memberId(), transport.boundAddresses(),
                     bursts);
         }
-        data.snapshots().restoreMark(group).clear();
         RunningNode<R> node = assembly.of(config, machine, agreement, choice);
+        data.snapshots().restoreMark(group).clear(); // Only now: after a refused start, the restore may be repeated.
         groups.add(node);
         node.start();
         if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.
