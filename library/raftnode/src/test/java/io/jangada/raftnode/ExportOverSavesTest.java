@@ -27,7 +27,7 @@ class ExportOverSavesTest {
 
     /** What has happened to an exported group after its first write. */
     enum Past {
-        NOTHING, RECOVERED, RECOVERED_AND_FAILED
+        NOTHING, SECOND_WRITE, RECOVERED, RECOVERED_AND_FAILED
     }
 
     ExportOverSavesTest(@TempDir Path home) throws IOException {
@@ -65,6 +65,39 @@ class ExportOverSavesTest {
         assertThat(only.state.lines()).containsExactly(Past.NOTHING.name());
     }
 
+    @Test
+    void refusedStartDoesNotPreventTheRetry() throws IOException {
+        Peer only = own.add(GroupStart.NEW).open();
+        Path export = export(Past.NOTHING, only);
+        failToLoad(export, only);
+        assertThatThrownBy(only::start).hasMessageContaining("do not match");
+
+        startFrom(export, only);
+
+        assertThat(only.state.lines()).containsExactly(Past.NOTHING.name());
+    }
+
+    /* An operator may have put that save back. */
+    @Test
+    void markDoesNotCoverALaterSaveThanTheExportHas() throws IOException {
+        Peer only = own.add(GroupStart.NEW).open();
+        failToLoad(export(Past.SECOND_WRITE, only), only);
+
+        assertKeepsItsSave(only, export(Past.NOTHING, only));
+    }
+
+    @Test
+    void emptySaveIsNotInTheWay() throws IOException {
+        Peer only = own.add(GroupStart.NEW).open();
+        only.start();
+        only.stop();
+        only.loseLog();
+
+        startFrom(export(Past.NOTHING, only), only.open());
+
+        assertThat(only.state.lines()).containsExactly(Past.NOTHING.name());
+    }
+
     /* Releases up to 0.6.0 do not mark a restore. */
     @Test
     void unmarkedLeftoversNeedADestruction() throws IOException {
@@ -88,15 +121,29 @@ class ExportOverSavesTest {
         return only.open();
     }
 
+    private static void failToLoad(Path export, Peer peer) throws IOException {
+        peer.state.beforeLoad = ignored -> {
+            throw new IOException("as asked");
+        };
+        assertThatThrownBy(() -> startFrom(export, peer)).hasMessageContaining("as asked");
+        peer.state.beforeLoad = ignored -> {};
+        peer.stop();
+        peer.open();
+    }
+
     private static void assertSaveOutlastsItsLog(Peer peer, Path export) throws IOException {
         peer.stop();
-        List<Path> saves = peer.saves();
         peer.loseLog();
-        peer.open();
+        assertKeepsItsSave(peer.open(), export);
+    }
 
-        assertThatThrownBy(() -> startFrom(export, peer))
-                .hasMessageContaining("may be the last copy");
-
+    /* The second call shows that a refusal has set no mark. */
+    private static void assertKeepsItsSave(Peer peer, Path export) throws IOException {
+        List<Path> saves = peer.saves();
+        for (int call = 1; call <= 2; call++) {
+            assertThatThrownBy(() -> startFrom(export, peer))
+                    .hasMessageContaining("may be the last copy");
+        }
         assertThat(peer.saves()).isNotEmpty().isEqualTo(saves);
     }
 
@@ -120,7 +167,8 @@ class ExportOverSavesTest {
     }
 
     private static Peer run(DirectoryGroup group, long clusterId, Past past) throws IOException {
-        while (group.peers.size() < 3) {
+        boolean isRecovered = past == Past.RECOVERED || past == Past.RECOVERED_AND_FAILED;
+        while (group.peers.size() < (isRecovered ? 3 : 1)) {
             group.add(GroupStart.NEW).clusterId = clusterId;
         }
         for (Peer peer : group.peers) {
@@ -128,7 +176,10 @@ class ExportOverSavesTest {
         }
         group.write(past.name());
         Peer leader = group.leader();
-        if (past != Past.NOTHING) {
+        if (past == Past.SECOND_WRITE) {
+            group.write("second");
+        }
+        if (isRecovered) {
             recoverAlone(group, leader);
         }
         if (past == Past.RECOVERED_AND_FAILED) {

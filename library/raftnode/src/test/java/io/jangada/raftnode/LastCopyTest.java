@@ -255,11 +255,16 @@ class LastCopyTest {
         hosts.host(1).create(config(1, NEW, 1), 0, new Journal().snapshot());
         hosts.begin(1, 1);
         write("acknowledged");
+        MemoryDisk before = disk.copy();
         corrupt(SNAPSHOTS);
         restartWithout(1, LOG);
 
         assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
                 .hasMessageContaining("is corrupt");
+
+        putSnapshotsBack(before);
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "with the intact initial state");
     }
 
     @Test
@@ -347,6 +352,26 @@ class LastCopyTest {
         assertThatThrownBy(() -> hosts.host(1).startFrom(EXPORT, config(1, NEW, 1), new Journal()))
                 .hasMessageContaining("may be the last copy");
         assertThat(disk.list(Path.of("/new/snap"))).isEqualTo(snapshots);
+    }
+
+    /* An operator has put the snapshot back after a failed restore. */
+    @Test
+    void markOfARestoreDoesNotCoverAnotherGroupsSnapshot() throws IOException {
+        hosts.begin(1, 1);
+        hosts.cluster.result(hosts.node(1, 1).export(EXPORT));
+        hosts.crash(1);
+        hosts.cluster.hostOptions = ignored -> RaftHost.builder(8, 1, Path.of("/new"));
+        hosts.open(1);
+        hosts.begin(1, 1);
+        write("new");
+        hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
+        restartWithout(1, Path.of("/new/wal"));
+        Path saves = Path.of("/new/snap/0000000000000001.saves");
+        disk.createDirectories(saves);
+        disk.create(saves.resolve("restoring")).close();
+
+        assertThatThrownBy(() -> hosts.host(1).startFrom(EXPORT, config(1, NEW, 1), new Journal()))
+                .hasMessageContaining("may be the last copy");
     }
 
     @ParameterizedTest
