@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * An empty file, which exists from the beginning of a restore from an export until the group's first start. It proves that the group's
- * snapshots are leftovers of that restore. The log cannot prove that, because it may be lost or outdated. All methods block. Immutable.
+ * An empty file, which exists from the beginning of a restore from an export until the group's first start. Without it, the group's
+ * snapshots are not leftovers of a restore. The log cannot show that, because it may be lost or outdated. All methods block. Immutable.
  */
 public record RestoreMark(FileSets sets) {
     public boolean isSet() throws IOException {
