@@ -85,9 +85,11 @@ final class CommandsReference {
                         Collectors.toList()));
         StringBuilder text = new StringBuilder(list(byCommand.getOrDefault(command, List.of())));
         byCommand.remove(command);
-        byCommand.forEach((other, flags) -> text.append("Also accepts %s; see [%s](#%s).\n\n".formatted(
-                flags.stream().map(CommandsReference::usage).collect(Collectors.joining(", ")),
-                other, other.replace(' ', '-'))));
+        byCommand.forEach((other, flags) -> {
+            List<String> usages = flags.stream().map(CommandsReference::usage).toList();
+            text.append("Also accepts %s; see [%s](#%s).\n\n".formatted(String.join(", ", usages),
+                    other, other.replace(' ', '-')));
+        });
         return text.toString();
     }
 
