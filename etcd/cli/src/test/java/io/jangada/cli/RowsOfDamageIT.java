@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 /** The rows of docs/server/troubleshooting.md in which the files of a member are damaged, lost or copied. */
@@ -104,14 +105,63 @@ class RowsOfDamageIT {
         scene.assertRefused(without("member/wal", alone));
     }
 
+    /** A kill leaves the writes in the log alone. */
+    @Row("the log and the state do not match")
+    void missingLogBeforeTheFirstFlush(Scene scene) throws Exception {
+        Cluster cluster = scene.processes(1).start();
+        MemberProcess member = cluster.members().getFirst();
+        Map<String, String> acknowledged;
+        try (var writers = new Writers(cluster.members(), 1)) {
+            writers.awaitMore(10);
+            acknowledged = writers.acknowledged();
+        }
+        Host host = scene.hostOf(member);
+        Scene.await("the address file", () -> Files.exists(host.path("member/peers/host.peers")));
+        member.kill();
+        Path away = Files.move(host.path("member/wal"), scene.folder().resolve("away"));
+
+        assertThat(host.refusal()).contains("has run before");
+        scene.assertRefused(host);
+
+        Files.move(away, host.path("member/wal"));
+        assertThat(cluster.start().assertEqualData()).containsAllEntriesOf(acknowledged);
+    }
+
     /** The log of a restored member starts after its state. */
     @Row("the log starts after entry")
     void missingState(Scene scene) throws Exception {
         Host host = scene.cluster(1).getFirst();
         host.restore(host.save());
         assertThat(scene.doctorServer(host).output()).containsPattern("ok +data");
+        Path snapshot = host.serve().save();
 
-        scene.assertRefused(without("member/db", host.serve()));
+        scene.assertRefused(without("member/db", host));
+        scene.assertRefused(without("member/db", host.restore(snapshot)));
+    }
+
+    /** The outdated state lists one member, but the log knows of a second one. */
+    @Row("the log starts after entry")
+    void outdatedStateOfAFounder(Scene scene) throws Exception {
+        Host founder = scene.cluster(1, "--snapshot-count=10", "--snapshot-catchup-entries=2")
+                .getFirst();
+        founder.close();
+        Path outdated = Files.createDirectory(scene.folder().resolve("outdated"));
+        try (Stream<Path> files = Files.list(founder.path("member/db"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, outdated.resolve(file.getFileName()));
+            }
+        }
+        founder.serve().add(scene.host("m2"));
+        for (int i = 0; i < 40; i++) {
+            founder.put("key", "value " + i);
+        }
+        Files.move(outdated, without("member/db", founder).path("member/db"));
+
+        String report = scene.doctorServer(founder).output();
+
+        assertThat(report).containsPattern("warning +data +the log and the state do not match");
+        scene.shows(report);
+        scene.assertSays(report);
     }
 
     private static Host without(String directory, Host host) throws IOException {

@@ -22,6 +22,7 @@ import io.jangada.raftnode.log.TailEnd;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
@@ -59,6 +60,28 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     }
 
     /**
+     * Whether the log shows this member as the only voter of {@code group}. Reads the whole log, and changes nothing.
+     *
+     * @return empty if the log ends before {@code appliedIndex}: then the state knows the members better
+     */
+    public Optional<Boolean> isOnlyVoterByLog(long group, long appliedIndex) throws IOException {
+        Optional<StoredGroup> log = readLog(group)
+                .filter(stored -> stored.lastIndex() >= appliedIndex);
+        return log.isEmpty()
+                ? Optional.empty()
+                : Optional.of(OnlyVoter.isByLog(identity.memberId(), log.get()));
+    }
+
+    /** Says so if the host has run before, but has no segment of a log, not even one that it set aside. Changes nothing. */
+    public Optional<String> lostLog() throws IOException {
+        boolean isLost = disk.list(walDirectory).stream().noneMatch(name -> name.contains(".wal"))
+                && !disk.list(AddressFile.directoryBeside(snapshotDirectory)).isEmpty();
+        return isLost
+                ? Optional.of("this member has run before, but " + walDirectory + " has no log")
+                : Optional.empty();
+    }
+
+    /**
      * Reads the whole log, and changes nothing.
      *
      * @return whether it has an entry of {@code group}
@@ -80,6 +103,9 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         if (appliedIndex > lastIndex) {
             return Optional.of("the state has applied entry " + appliedIndex + ", but the log in "
                     + walDirectory + " ends at entry " + lastIndex);
+        }
+        if (lastIndex == 0) {
+            return lostLog();
         }
         boolean hasSnapshot = disk.list(snapshotDirectory).stream()
                 .anyMatch(name -> name.endsWith(".snap"));

@@ -7,6 +7,7 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyResult;
@@ -26,6 +27,7 @@ import io.jangada.wal.WalIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The second step of a start: the data directory, the state and the log. For the starting thread, which it blocks. */
@@ -60,7 +62,19 @@ final class OpenData {
         peerUrls = repair.peerUrls();
         followMembers();
         beganEmpty = isEmpty();
+        if (beganEmpty && rebuild.step() == Quarantine.Step.NONE) {
+            refuseIfOnlyLogIsLost();
+        }
         host = openLog();
+    }
+
+    /* Until the state's first flush, the log alone holds the writes. An only voter without it would begin a second history. */
+    private void refuseIfOnlyLogIsLost() throws StartException, IOException {
+        StoppedHost files = StoredMember.host(home.disk(), config, identity);
+        Optional<String> lost = files.lostLog();
+        if (lost.isPresent() && files.isOnlyVoter()) {
+            throw StateRepair.irreparableMismatch(lost.get());
+        }
     }
 
     private MvccStore openState() throws StartException, IOException {

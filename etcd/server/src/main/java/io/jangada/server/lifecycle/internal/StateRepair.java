@@ -36,6 +36,7 @@ import org.slf4j.Logger;
  * alone gives up nothing. Each method names its thread.
  */
 final class StateRepair {
+    static final String MISMATCH = "the log and the state do not match: ";
     private static final Logger LOGGER = Loggers.SERVER;
 
     private final DataDirectory.Identity identity;
@@ -125,6 +126,12 @@ final class StateRepair {
                         + " nothing was changed; keep the data directory, and restore a backup ("
                         + damaged.getMessage() + ")",
                 damaged);
+    }
+
+    /** The refusal of a member that lacks its log or its state, and has nobody to replace it. */
+    static StartException irreparableMismatch(String why) {
+        return new StartException(MISMATCH + why
+                + ". No other member can repair this one: put the missing files back, or restore a backup");
     }
 
     static boolean isAlone(Map<Long, List<String>> peerUrls) {

@@ -95,15 +95,17 @@ final class StoredData {
         }
     }
 
-    /* A missing state lists no members, so only the address file can show that this member is alone. */
     private void checkFit(StoppedHost host, Map<Long, List<String>> stored)
             throws StartException, IOException {
-        Optional<String> mismatch = host.mismatch(DataDirectory.GROUP, appliedIndex.orElseThrow())
-                .map(why -> "the log and the state do not match: " + why);
-        if (mismatch.isPresent() && (stored.size() == 1 || host.isOnlyVoter())) {
-            throw new StartException(mismatch.get()
-                    + ". No other member can repair this one: put the missing files back, or restore a backup");
+        long applied = appliedIndex.orElseThrow();
+        Optional<String> mismatch = host.mismatch(DataDirectory.GROUP, applied);
+        if (mismatch.isEmpty()) {
+            return;
         }
-        mismatch.ifPresent(losses::add);
+        if (host.isOnlyVoter() || host.isOnlyVoterByLog(DataDirectory.GROUP, applied)
+                .orElse(stored.size() == 1)) {
+            throw StateRepair.irreparableMismatch(mismatch.get());
+        }
+        losses.add(StateRepair.MISMATCH + mismatch.get());
     }
 }

@@ -13,6 +13,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.text.StartErrors;
 import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,13 @@ public final class StoredMember {
 
     /** The member's log and snapshots. */
     public static StoppedHost host(ServerConfig config, DataDirectory.Identity identity) {
-        return new StoppedHost(new FileDisk(),
+        return host(new FileDisk(), config, identity);
+    }
+
+    /** The member's log and snapshots on {@code disk}. */
+    public static StoppedHost host(Disk disk, ServerConfig config,
+            DataDirectory.Identity identity) {
+        return new StoppedHost(disk,
                 new WalIdentity(identity.clusterId(), identity.memberId()), config.walDir(),
                 config.dataDir().resolve("member").resolve("snap"));
     }
