@@ -105,6 +105,17 @@ class RowsOfDamageIT {
         scene.assertRefused(without("member/wal", alone));
     }
 
+    /** The state lists a second member, which cannot repair this one. */
+    @Row("the log and the state do not match")
+    void missingLogOfTheOnlyVoter(Scene scene) throws Exception {
+        Host host = scene.cluster(1).getFirst();
+        host.announce(scene.host("m2"), "--learner");
+
+        scene.assertRefused(without("member/wal", host));
+
+        assertThat(host.path("member/wal")).doesNotExist();
+    }
+
     /** A kill leaves the writes in the log alone. */
     @Row("the log and the state do not match")
     void missingLogBeforeTheFirstFlush(Scene scene) throws Exception {
@@ -139,6 +150,17 @@ class RowsOfDamageIT {
         scene.assertRefused(without("member/db", host.restore(snapshot)));
     }
 
+    /** The second voter cannot elect a leader without this member. */
+    @Row("the log starts after entry")
+    void missingStateOfAFounderOfTwo(Scene scene) throws Exception {
+        Host founder = scene.cluster(1).getFirst();
+        founder.restore(founder.save()).serve().add(scene.host("m2"));
+        founder.close();
+        Folders.delete(founder.path("member/snap"));
+
+        scene.assertRefused(without("member/db", founder));
+    }
+
     /** The outdated state lists one member, but the log knows of a second one. */
     @Row("the log starts after entry")
     void outdatedStateOfAFounder(Scene scene) throws Exception {
@@ -162,6 +184,7 @@ class RowsOfDamageIT {
         assertThat(report).containsPattern("warning +data +the log and the state do not match");
         scene.shows(report);
         scene.assertSays(report);
+        assertThat(founder.start().stopped()).isNotDone();
     }
 
     private static Host without(String directory, Host host) throws IOException {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
     "                             and environment variables: data, disk, clock, open files, ports,",
     "                             host names, certificates, and whether the cluster accepts it",
     "",
-    "Exit code: 0 if healthy, 1 for a problem, 2 for bad credentials or flags, 3 for warnings only."}, mixinStandardHelpOptions = true)
+    "Exit code: 0 if healthy, 1 for a problem, 2 for a wrong password or no endpoints, 3 for warnings only."}, mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();

@@ -60,16 +60,24 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     }
 
     /**
-     * Whether the log shows this member as the only voter of {@code group}. Reads the whole log, and changes nothing.
+     * Whether a start would conclude from the log that no peer can repair this member, as {@link GroupLoader} does. Reads the whole log, and
+     * changes nothing.
      *
+     * @param listsOnlyItself whether the group's configuration names no other member
      * @return empty if the log ends before {@code appliedIndex}: then the state knows the members better
      */
-    public Optional<Boolean> isOnlyVoterByLog(long group, long appliedIndex) throws IOException {
-        Optional<StoredGroup> log = readLog(group)
+    public Optional<Boolean> isAloneByLog(long group, long appliedIndex, boolean listsOnlyItself)
+            throws IOException {
+        Optional<StoredGroup> found = readLog(group)
                 .filter(stored -> stored.lastIndex() >= appliedIndex);
-        return log.isEmpty()
-                ? Optional.empty()
-                : Optional.of(OnlyVoter.isByLog(identity.memberId(), log.get()));
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        StoredGroup log = found.get();
+        long self = identity.memberId();
+        return Optional.of(OnlyVoter.isByLog(self, log)
+                || (listsOnlyItself && OnlyVoter.is(self, log.mark().confState())
+                        && OnlyVoter.otherVoters(self, log).size() < 2));
     }
 
     /** Says so if the host has run before, but has no segment of a log, not even one that it set aside. Changes nothing. */

@@ -62,13 +62,13 @@ final class OpenData {
         peerUrls = repair.peerUrls();
         followMembers();
         beganEmpty = isEmpty();
-        if (beganEmpty && rebuild.step() == Quarantine.Step.NONE) {
+        if (rebuild.step() == Quarantine.Step.NONE) {
             refuseIfOnlyLogIsLost();
         }
         host = openLog();
     }
 
-    /* Until the state's first flush, the log alone holds the writes. An only voter without it would begin a second history. */
+    /* The log alone holds the writes since the state's last flush. An only voter without it could begin a second history. */
     private void refuseIfOnlyLogIsLost() throws StartException, IOException {
         StoppedHost files = StoredMember.host(home.disk(), config, identity);
         Optional<String> lost = files.lostLog();

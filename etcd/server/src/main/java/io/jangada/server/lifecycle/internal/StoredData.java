@@ -102,7 +102,9 @@ final class StoredData {
         if (mismatch.isEmpty()) {
             return;
         }
-        if (host.isOnlyVoter() || host.isOnlyVoterByLog(DataDirectory.GROUP, applied)
+        boolean listsOnlyItself = StateRepair
+                .isAlone(StateRepair.peerUrls(identity, quarantine, stored));
+        if (host.isOnlyVoter() || host.isAloneByLog(DataDirectory.GROUP, applied, listsOnlyItself)
                 .orElse(stored.size() == 1)) {
             throw StateRepair.irreparableMismatch(mismatch.get());
         }
