@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** A client for groups that run in other processes. Begin with {@link io.jangada.client.RaftClient}. */
+/** A client for groups that run in other processes. Start with {@link io.jangada.client.RaftClient}. */
 @NullMarked
 package io.jangada.client;
 

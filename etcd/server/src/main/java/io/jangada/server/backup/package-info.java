@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Backups: writes the state as a file that etcd's tools can restore, and restores such files. Threads of its own, or a command's thread,
- * read and write the files; never an event loop.
+ * Backups: writes the state as a file that etcd's tools can restore, and restores such files. The files are read and written on background
+ * threads or a command's thread, never on an event loop.
  *
  * <p>Layer: services.
  */

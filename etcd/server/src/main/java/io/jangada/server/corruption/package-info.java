@@ -1,5 +1,5 @@
 /**
- * Finds members whose data differs from the other members'. Server loop and apply loop.
+ * Finds members whose data differs from the other members'. It runs on the server loop and the apply loop.
  *
  * <p>Layer: services.
  */

@@ -1,5 +1,5 @@
 /**
- * A member's metrics. They have etcd's names if they have etcd's meaning. Any thread may count.
+ * A member's metrics. They have etcd's names if they have etcd's meaning. Any thread may update them.
  *
  * <p>Layer: services.
  */

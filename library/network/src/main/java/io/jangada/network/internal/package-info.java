@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Parts of the network that Jangada's own modules share. This is no API, and may change in any release. */
+/** Parts of the network that Jangada's own modules share. It is not API, and may change in any release. */
 @NullMarked
 package io.jangada.network.internal;
 

@@ -1,6 +1,6 @@
 /**
- * The check of a store that numbers its writes: replays them by their numbers. Each call runs on one thread;
- * nothing is kept.
+ * The check of a store that numbers its writes: replays them by their numbers. Each call runs on one thread,
+ * and keeps no state.
  */
 @NullMarked
 package io.jangada.checker.revision;

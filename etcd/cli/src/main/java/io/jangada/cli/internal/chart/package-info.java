@@ -1,8 +1,8 @@
 /**
  * The programs of the Helm chart.
  *
- * <p>{@link io.jangada.cli.internal.chart.RolloutCommand} restarts pods, and adds and removes members, without taking the quorum (ADR 23). It
- * keeps no state: it looks at the release, takes one step, and looks again. So it may be killed at any moment.
+ * <p>{@link io.jangada.cli.internal.chart.RolloutCommand} restarts pods, and adds and removes members, without losing quorum (ADR 23). It
+ * keeps no state: it inspects the Helm release, takes one step, and inspects it again. So it may be killed at any moment.
  *
  * <p>{@link io.jangada.cli.internal.chart.PodStart} holds back a member with an empty volume until it may bootstrap or join a cluster.
  * {@code FoundingRules} explains when.

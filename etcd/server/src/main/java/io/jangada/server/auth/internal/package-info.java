@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Authentication code shared by the server's packages. This is no API, and may change in any release.
+ * Authentication code shared by the server's packages. It is not API, and may change in any release.
  *
  * <p>Layer: shared.
  */

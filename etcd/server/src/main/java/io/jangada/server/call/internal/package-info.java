@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * A call's context, which each layer passes to the next. Begin to read at {@code RequestContext}.
+ * A call's context, which each layer passes to the next. Start with {@code RequestContext}.
  *
  * <p>Layer: shared.
  */

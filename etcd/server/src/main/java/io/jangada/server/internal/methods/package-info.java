@@ -1,4 +1,4 @@
-/** The table of methods that clients can call. No API. */
+/** The table of methods that clients can call. Not API. */
 @NullMarked
 package io.jangada.server.internal.methods;
 

@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Defines the requests that servers send each other with {@code RaftHost.ask}: docs/internals/protocol.md. Begin with
+ * Defines the requests that servers send each other with {@code RaftHost.ask}: docs/internals/protocol.md. Start with
  * {@code ServerQuestion}.
  */
 @NullMarked

@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Starts a member, wires its parts, and stops it. Begin to read at {@code AssembledMember}. {@code Handlers} binds each method to its
+ * Starts a member, wires its parts, and stops it. Start with {@code AssembledMember}. {@code Handlers} binds each method to its
  * service.
  */
 @NullMarked

@@ -1,5 +1,5 @@
 /**
- * Stores request timelines, including errors and every member's steps. This is no API, and may change in any release.
+ * Stores request timelines, including errors and every member's steps. It is not API, and may change in any release.
  *
  * <p>Layer: shared.
  */

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Explains denied files: those of TLS, and the server's. This is no API, and may change in any release. */
+/** Explains denied files: those of TLS, and the server's. It is not API, and may change in any release. */
 @NullMarked
 package io.jangada.network.files.internal;
 

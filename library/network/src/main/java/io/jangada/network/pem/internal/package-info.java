@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Reads PEM files and their keys, for TLS and for the server's tokens. This is no API, and may change in any release. */
+/** Reads PEM files and their keys, for TLS and for the server's tokens. It is not API, and may change in any release. */
 @NullMarked
 package io.jangada.network.pem.internal;
 

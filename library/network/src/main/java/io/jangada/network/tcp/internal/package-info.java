@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** What the server adds to the TCP network. This is no API, and may change in any release. */
+/** What the server adds to the TCP network. It is not API, and may change in any release. */
 @NullMarked
 package io.jangada.network.tcp.internal;
 

@@ -1,4 +1,4 @@
-/** Exposes a running group's internal state to the server. For Jangada's own modules: this is no API, and may change in any release. */
+/** Exposes a running group's internal state to the server. It is not API, and may change in any release. */
 @NullMarked
 package io.jangada.raftnode.trace.internal;
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Validates and executes {@code KvService} requests. Begin to read at {@code KvReads} or {@code KvWrites}. */
+/** Validates and executes {@code KvService} requests. Start with {@code KvReads} or {@code KvWrites}. */
 @NullMarked
 package io.jangada.server.services.internal.kv;
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Lets a call wait for the scheduler to give it memory or a reader thread. Begin to read at {@code ScheduledCall}. */
+/** Lets a call wait for the scheduler to give it memory or a reader thread. Start with {@code ScheduledCall}. */
 @NullMarked
 package io.jangada.server.services.internal.turns;
 

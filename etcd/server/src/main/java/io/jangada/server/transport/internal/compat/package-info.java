@@ -1,6 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * Lets {@code ClientPortNegotiator} work in gRPC's own server, as in earlier releases. No member runs this code, and it is no API.
+ * Lets {@code ClientPortNegotiator} work in gRPC's own server, as in earlier releases. No member runs this code, and it is not API.
  *
  * <p>That server cannot write a message in parts. So these classes splice long answers into the frames below gRPC:
  *

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Represents a plain HTTP request and its response. Begin to read at {@code HttpExchange}. */
+/** Represents a plain HTTP request and its response. Start with {@code HttpExchange}. */
 @NullMarked
 package io.jangada.server.transport.internal.exchange;
 

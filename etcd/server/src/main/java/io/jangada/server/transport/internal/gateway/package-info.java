@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The JSON API: it turns HTTP requests and WebSockets into calls. Begin to read at {@code Gateway}. */
+/** The JSON API: it turns HTTP requests and WebSockets into calls. Start with {@code Gateway}. */
 @NullMarked
 package io.jangada.server.transport.internal.gateway;
 
