@@ -77,6 +77,8 @@ class RowsOfDamageIT {
         writers.stop();
         assertThat(cluster.assertEqualData()).containsAllEntriesOf(writers.acknowledged());
         scene.assertDiagnosed(wiped.clientEndpoint());
+        damaged.kill();
+        assertThat(scene.doctorServer(scene.hostOf(damaged)).output()).containsPattern("ok +data");
     }
 
     /** Without a majority, nobody repairs the member. So the doctor finds it before its repair. */
@@ -105,15 +107,47 @@ class RowsOfDamageIT {
         scene.assertRefused(without("member/wal", alone));
     }
 
-    /** The state lists a second member, which cannot repair this one. */
+    /** The learner may have become a voter since the state's last flush, so the member waits. Its state can still found a new cluster. */
     @Row("the log and the state do not match")
     void missingLogOfTheOnlyVoter(Scene scene) throws Exception {
         Host host = scene.cluster(1).getFirst();
+        host.put("key", "kept");
         host.announce(scene.host("m2"), "--learner");
+        String before = scene.doctorServer(without("member/wal", host)).output();
+        assertThat(before).containsPattern("warning +data +the log and the state do not match");
+        scene.shows(before);
+        scene.assertSays(before);
 
-        scene.assertRefused(without("member/wal", host));
+        assertThat(host.start().stopped()).isNotDone();
+        host.close();
 
-        assertThat(host.path("member/wal")).doesNotExist();
+        assertThat(scene.doctorServer(host).output())
+                .containsPattern("warning +data +this member has lost data");
+        assertThat(host.set("--force-new-cluster=true").serve().run("get", "key")).contains("kept");
+        host.close();
+        assertThat(scene.doctorServer(host).output()).containsPattern("ok +data");
+    }
+
+    /** Only the list of initial members is left, and it names this member alone. */
+    @Row("the log and the state do not match")
+    void missingLogAndStateOfAFounder(Scene scene) throws Exception {
+        Host founder = scene.cluster(1).getFirst();
+        founder.add(scene.host("m2"));
+
+        scene.assertRefused(without("member/wal", without("member/db", founder)));
+
+        assertThat(founder.refusal()).contains("has run before", "add it again");
+    }
+
+    @Row("the log and the state do not match")
+    void missingDataDirectoryBesideItsLog(Scene scene) throws Exception {
+        Host host = scene.host("m1").set("--wal-dir=" + scene.folder().resolve("log")).serve();
+
+        String report = scene.doctorServer(host.wipe()).output();
+
+        assertThat(report).containsPattern("warning +data .* has a log, but .* has no member");
+        scene.shows(report);
+        scene.assertSays(report);
     }
 
     /** A kill leaves the writes in the log alone. */
@@ -134,6 +168,15 @@ class RowsOfDamageIT {
         assertThat(host.refusal()).contains("has run before");
         scene.assertRefused(host);
 
+        Path log = Files.createDirectory(host.path("member/wal"));
+        for (String name : List.of("old.wal.tgz", "0000000000000001.wal.damaged",
+                "0000000000000000-0000000000000000.wal")) {
+            Files.createFile(log.resolve(name));
+        }
+        Files.writeString(host.path("member/peers/host.peers"), "corrupt");
+        scene.assertRefused(host);
+
+        Folders.delete(log);
         Files.move(away, host.path("member/wal"));
         assertThat(cluster.start().assertEqualData()).containsAllEntriesOf(acknowledged);
     }
@@ -173,10 +216,12 @@ class RowsOfDamageIT {
                 Files.copy(file, outdated.resolve(file.getFileName()));
             }
         }
-        founder.serve().add(scene.host("m2"));
+        Host second = scene.host("m2");
+        founder.serve().add(second);
         for (int i = 0; i < 40; i++) {
             founder.put("key", "value " + i);
         }
+        second.close();
         Files.move(outdated, without("member/db", founder).path("member/db"));
 
         String report = scene.doctorServer(founder).output();
@@ -185,6 +230,11 @@ class RowsOfDamageIT {
         scene.shows(report);
         scene.assertSays(report);
         assertThat(founder.start().stopped()).isNotDone();
+
+        founder.close();
+        assertThat(scene.doctorServer(founder).output())
+                .as("after a start that took the member for the only voter")
+                .containsPattern("warning +data");
     }
 
     private static Host without(String directory, Host host) throws IOException {

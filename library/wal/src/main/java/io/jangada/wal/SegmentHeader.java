@@ -2,6 +2,7 @@
 package io.jangada.wal;
 
 import io.jangada.wal.disk.DiskFile;
+import io.jangada.wal.internal.SegmentNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -26,19 +27,18 @@ record SegmentHeader(int version, WalIdentity identity, long sequence, long prev
     static final int BYTES = 64;
     /** The version of new segments. This program also reads earlier versions. */
     static final int VERSION = 2;
-    static final String SUFFIX = ".wal";
     private static final long MAGIC = 0x4a4e474457414c21L; // JNGDWAL!
     private static final int VERSION_AT = 8;
     private static final int CRC_AT = 12;
     private static final int FIELDS_AT = 16;
 
     static String fileName(long sequence) {
-        return HexFormat.of().toHexDigits(sequence) + SUFFIX;
+        return HexFormat.of().toHexDigits(sequence) + SegmentNames.SUFFIX;
     }
 
     /** The numbers of the segments in {@code names}, which must be sorted. */
     static List<Long> sequences(List<String> names) {
-        return names.stream().filter(name -> name.matches("[0-9a-f]{16}\\" + SUFFIX))
+        return names.stream().filter(SegmentNames::isSegment)
                 .map(name -> HexFormat.fromHexDigitsToLong(name, 0, 16)).toList();
     }
 

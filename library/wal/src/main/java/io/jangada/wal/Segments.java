@@ -4,6 +4,7 @@ package io.jangada.wal;
 import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFullException;
+import io.jangada.wal.internal.SegmentNames;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -104,7 +105,7 @@ final class Segments {
 
     private static void protect(Disk disk, Path directory) throws IOException {
         for (String name : disk.list(directory)) {
-            if (name.contains(SegmentHeader.SUFFIX)) { // This includes segments of damaged logs.
+            if (name.contains(SegmentNames.SUFFIX)) { // This includes segments of damaged logs.
                 disk.protect(directory.resolve(name));
             }
         }

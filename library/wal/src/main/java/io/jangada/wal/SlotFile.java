@@ -66,6 +66,21 @@ public final class SlotFile implements Closeable {
         }
     }
 
+    /**
+     * Reads the {@link #content} of a file that need not exist, and changes nothing. The arguments and exceptions are those of
+     * {@link #open}.
+     */
+    public static Optional<Bytes> read(Disk disk, Path path, int version, int slotBytes)
+            throws IOException {
+        if (!disk.exists(path)) {
+            return Optional.empty();
+        }
+        try (DiskFile file = disk.open(path)) {
+            return new TwoCopies<>(new Slots(path, file, version, slotBytes)).read()
+                    .map(Slots.Slot::content);
+        }
+    }
+
     /** Where the file is. */
     public Path path() {
         return path;

@@ -56,6 +56,16 @@ class SlotFileTest {
     }
 
     @Test
+    void readCreatesNoFile() throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+
+        assertThat(SlotFile.read(disk, PATH, 1, SLOT_BYTES)).isEmpty();
+
+        assertThat(disk.exists(PATH)).isFalse();
+        assertThat(SlotFile.read(written(), PATH, 1, SLOT_BYTES)).contains(SECOND);
+    }
+
+    @Test
     void anotherVersionIsRefusedAndLeftAsItIs() throws IOException {
         MemoryDisk disk = written();
         assertThatThrownBy(() -> SlotFile.open(disk, PATH, 2, SLOT_BYTES))

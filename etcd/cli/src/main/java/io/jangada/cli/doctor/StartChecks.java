@@ -108,8 +108,9 @@ public final class StartChecks {
 
     private static Finding loss(String what) {
         return Finding.warning("data", what,
-                "Check the disk. The member will start, set the affected data aside, and recover it from the other"
-                        + " members. Those members must be running.");
+                "Check the disk and its mounts, and put any missing files back before the start. Otherwise the member sets"
+                        + " the affected data aside, and waits for the other members to repair it. They must be running, and"
+                        + " form a quorum without it.");
     }
 
     static Finding refusal(String check, StartException refused) {

@@ -26,12 +26,15 @@ import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
+import io.jangada.raftnode.wire.internal.MalformedFieldException;
+import io.jangada.wal.SlotFile;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
+import io.jangada.wal.internal.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,7 +57,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         void record() throws IOException;
     }
 
-    /** Whether this member was the only voter of one of its groups. Then no peer can replace a damaged log. Changes nothing. */
+    /** Whether this member took itself for the only voter of a group, when it last ran. Then a start refuses a damaged log. Changes nothing. */
     public boolean isOnlyVoter() throws IOException {
         return AddressFile.anyOfOnlyVoter(disk, AddressFile.directoryBeside(snapshotDirectory));
     }
@@ -80,13 +83,24 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
                         && OnlyVoter.otherVoters(self, log).size() < 2));
     }
 
-    /** Says so if the host has run before, but has no segment of a log, not even one that it set aside. Changes nothing. */
+    /** Says so if the host has run before, but has no segment of a log. Changes nothing. */
     public Optional<String> lostLog() throws IOException {
-        boolean isLost = disk.list(walDirectory).stream().noneMatch(name -> name.contains(".wal"))
+        boolean isLost = !SegmentNames.hasSegment(disk, walDirectory)
                 && !disk.list(AddressFile.directoryBeside(snapshotDirectory)).isEmpty();
         return isLost
                 ? Optional.of("this member has run before, but " + walDirectory + " has no log")
                 : Optional.empty();
+    }
+
+    /** Whether this member has recorded that it lost data of {@code group}, and no leader has repaired it since. Changes nothing. */
+    public boolean awaitsRepair(long group) throws IOException {
+        Optional<Bytes> stored = SlotFile.read(disk, walDirectory.resolve(MemberRecord.FILE),
+                MemberRecord.VERSION, MemberRecord.SLOT_BYTES);
+        try {
+            return stored.isPresent() && MemberRecord.hasLossIn(group, stored.get());
+        } catch (MalformedFieldException corrupt) { // A start ignores such a record too.
+            return false;
+        }
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.repair;
 
 import io.jangada.wal.disk.Disk;
+import io.jangada.wal.internal.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -11,17 +12,14 @@ public record LossMark(Disk disk, Path directory) {
 
     /** Sets the mark if the member has run before, and has no log. Call this before the log opens: a new log would hide the loss. */
     public void setIfLogIsGone() throws IOException {
-        if (disk.exists(directory.resolve(MemberRecord.FILE)) && !hasFile(".wal")) {
+        if (disk.exists(directory.resolve(MemberRecord.FILE))
+                && !SegmentNames.hasSegment(disk, directory)) {
             set();
         }
     }
 
     boolean isLogSetAside() throws IOException {
-        return hasFile(".wal.damaged");
-    }
-
-    private boolean hasFile(String suffix) throws IOException {
-        return disk.list(directory).stream().anyMatch(name -> name.endsWith(suffix));
+        return disk.list(directory).stream().anyMatch(name -> name.endsWith(".wal.damaged"));
     }
 
     boolean isSet() throws IOException {

@@ -7,7 +7,6 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.internal.GroupInternals;
-import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyResult;
@@ -27,7 +26,6 @@ import io.jangada.wal.WalIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** The second step of a start: the data directory, the state and the log. For the starting thread, which it blocks. */
@@ -62,19 +60,7 @@ final class OpenData {
         peerUrls = repair.peerUrls();
         followMembers();
         beganEmpty = isEmpty();
-        if (rebuild.step() == Quarantine.Step.NONE) {
-            refuseIfOnlyLogIsLost();
-        }
         host = openLog();
-    }
-
-    /* The log alone holds the writes since the state's last flush. An only voter without it could begin a second history. */
-    private void refuseIfOnlyLogIsLost() throws StartException, IOException {
-        StoppedHost files = StoredMember.host(home.disk(), config, identity);
-        Optional<String> lost = files.lostLog();
-        if (lost.isPresent() && files.isOnlyVoter()) {
-            throw StateRepair.irreparableMismatch(lost.get());
-        }
     }
 
     private MvccStore openState() throws StartException, IOException {
@@ -88,6 +74,8 @@ final class OpenData {
             ScriptMessages.removed(identity.memberId());
             throw removed;
         }
+        StateRepair.refuseSecondHistory(StoredMember.host(home.disk(), config, identity), identity,
+                rebuild, appliedIndex(state));
         EmptyState.begin(state, home.disk(), config.walDir(),
                 new WalIdentity(identity.clusterId(), identity.memberId()),
                 rebuild.isStateReplaced());
@@ -95,10 +83,13 @@ final class OpenData {
     }
 
     private boolean isEmpty() throws IOException {
-        try (ReadView view = store.view()) {
-            return Applier.applied(view).index() == 0
-                    && WalFormat.oldest(home.disk(), config.walDir(),
-                            new WalIdentity(identity.clusterId(), identity.memberId())).isEmpty();
+        return appliedIndex(store) == 0 && WalFormat.oldest(home.disk(), config.walDir(),
+                new WalIdentity(identity.clusterId(), identity.memberId())).isEmpty();
+    }
+
+    private static long appliedIndex(MvccStore state) {
+        try (ReadView view = state.view()) {
+            return Applier.applied(view).index();
         }
     }
 

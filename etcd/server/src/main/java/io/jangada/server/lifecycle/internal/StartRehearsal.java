@@ -14,6 +14,8 @@ import io.jangada.server.lifecycle.internal.ports.PeerKeys;
 import io.jangada.server.lifecycle.internal.restore.EtcdImport;
 import io.jangada.server.lifecycle.internal.restore.ForcedCluster;
 import io.jangada.wal.disk.DirectoryLock;
+import io.jangada.wal.disk.FileDisk;
+import io.jangada.wal.internal.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +40,11 @@ public record StartRehearsal(ServerConfig config) {
             if (EtcdImport.isDue(config)) {
                 EtcdImport.check(config);
                 return List.of();
+            }
+            if (!DataDirectory.hasMember(config.dataDir())
+                    && SegmentNames.hasSegment(new FileDisk(), config.walDir())) {
+                return List.of(StateRepair.MISMATCH + config.walDir() + " has a log, but "
+                        + config.dataDir() + " has no member. The start may fail");
             }
             return ofMember(() -> StoredData.check(config));
         } catch (IOException | RuntimeException | LinkageError failed) {

@@ -40,7 +40,7 @@ final class StoredData {
     }
 
     /**
-     * Returns a line for each part of the data that a start would give up, and get from the other members.
+     * Returns a line for each part of the data that only the other members can replace.
      *
      * @throws StartException if a start would be refused; also an {@link IOException} or a {@link RuntimeException}, as at a start
      */
@@ -85,6 +85,7 @@ final class StoredData {
                 checkFit(host, stored);
             } else {
                 boolean ignored = host.hasLog(DataDirectory.GROUP);
+                host.lostLog().ifPresent(losses::add);
             }
         } catch (WalCorruptException damaged) {
             if (StateRepair.isAlone(StateRepair.peerUrls(identity, quarantine, stored))
@@ -93,18 +94,22 @@ final class StoredData {
             }
             losses.add("the log is corrupt: " + damaged.getMessage());
         }
+        if (host.awaitsRepair(DataDirectory.GROUP)) {
+            losses.add("this member has lost data and does not vote until a leader repairs it");
+        }
     }
 
     private void checkFit(StoppedHost host, Map<Long, List<String>> stored)
             throws StartException, IOException {
         long applied = appliedIndex.orElseThrow();
+        StateRepair.refuseSecondHistory(host, identity, quarantine, applied);
         Optional<String> mismatch = host.mismatch(DataDirectory.GROUP, applied);
         if (mismatch.isEmpty()) {
             return;
         }
         boolean listsOnlyItself = StateRepair
                 .isAlone(StateRepair.peerUrls(identity, quarantine, stored));
-        if (host.isOnlyVoter() || host.isAloneByLog(DataDirectory.GROUP, applied, listsOnlyItself)
+        if (host.isAloneByLog(DataDirectory.GROUP, applied, listsOnlyItself)
                 .orElse(stored.size() == 1)) {
             throw StateRepair.irreparableMismatch(mismatch.get());
         }

@@ -101,8 +101,8 @@ public final class MemberExport {
             try (ReadView view = store.view()) {
                 if (Applier.applied(view).index() == 0) {
                     throw new StartException(
-                            "the member has no data yet, so there is nothing to save: use a"
-                                    + " different member's data directory");
+                            "the member has no data yet, so there is nothing to save: check --wal-dir,"
+                                    + " or use a different member's data directory");
                 }
                 SnapshotFile.write(view, file);
             }
