@@ -3,6 +3,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.EtcdServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +21,7 @@ class RowsOfDamageIT {
     void damagedLogAlone(Scene scene) throws Exception {
         Cluster cluster = scene.processes(1).start();
         MemberProcess member = cluster.members().getFirst();
-        Map<String, String> acknowledged;
-        try (var writers = new Writers(cluster.members(), 2)) {
-            writers.awaitMore(500);
-            acknowledged = writers.acknowledged();
-        }
+        Map<String, String> acknowledged = write(cluster, 2, 500);
         member.kill();
         LogSegment segment = LogSegment.last(member);
         segment.flipABit();
@@ -128,15 +125,42 @@ class RowsOfDamageIT {
         assertThat(scene.doctorServer(host).output()).containsPattern("ok +data");
     }
 
-    /** Only the list of initial members is left, and it names this member alone. */
-    @Row("the log and the state do not match")
+    /** The founder's flags name it alone, and its old snapshot lists it as the only voter. */
+    @Row("member has lost data and does not vote until it has caught up as a learner")
     void missingLogAndStateOfAFounder(Scene scene) throws Exception {
         Host founder = scene.cluster(1).getFirst();
-        founder.add(scene.host("m2"));
+        Host second = scene.host("m2");
+        founder.add(second);
+        second.close();
 
-        scene.assertRefused(without("member/wal", without("member/db", founder)));
+        EtcdServer waiting = without("member/wal", without("member/db", founder)).start();
 
-        assertThat(founder.refusal()).contains("has run before", "add it again");
+        scene.assertDiagnosed(founder);
+        assertThat(waiting.ready()).isNotDone();
+    }
+
+    /** Their states are still empty. So they would pass for new members, and elect a leader without the writes. */
+    @Row("member has lost data and does not vote until it has caught up as a learner")
+    void missingLogsOfAMajority(Scene scene) throws Exception {
+        Cluster cluster = scene.processes(3).start();
+        Map<String, String> acknowledged = write(cluster, 1, 10);
+        for (MemberProcess member : cluster.members()) {
+            killWithAddressFile(member);
+        }
+        List<MemberProcess> majority = cluster.members().subList(0, 2);
+        for (MemberProcess member : majority) {
+            Files.move(wal(member), member.dataDir().resolve("away"));
+            member.start();
+        }
+
+        scene.assertDiagnosed(majority.getFirst().clientEndpoint());
+
+        for (MemberProcess member : majority) {
+            member.kill();
+            Folders.delete(wal(member));
+            Files.move(member.dataDir().resolve("away"), wal(member));
+        }
+        assertThat(cluster.start().assertEqualData()).containsAllEntriesOf(acknowledged);
     }
 
     @Row("the log and the state do not match")
@@ -155,14 +179,9 @@ class RowsOfDamageIT {
     void missingLogBeforeTheFirstFlush(Scene scene) throws Exception {
         Cluster cluster = scene.processes(1).start();
         MemberProcess member = cluster.members().getFirst();
-        Map<String, String> acknowledged;
-        try (var writers = new Writers(cluster.members(), 1)) {
-            writers.awaitMore(10);
-            acknowledged = writers.acknowledged();
-        }
+        Map<String, String> acknowledged = write(cluster, 1, 10);
         Host host = scene.hostOf(member);
-        Scene.await("the address file", () -> Files.exists(host.path("member/peers/host.peers")));
-        member.kill();
+        killWithAddressFile(member);
         Path away = Files.move(host.path("member/wal"), scene.folder().resolve("away"));
 
         assertThat(host.refusal()).contains("has run before");
@@ -235,6 +254,25 @@ class RowsOfDamageIT {
         assertThat(scene.doctorServer(founder).output())
                 .as("after a start that took the member for the only voter")
                 .containsPattern("warning +data");
+    }
+
+    private static void killWithAddressFile(MemberProcess member) throws InterruptedException {
+        Scene.await("the address file",
+                () -> Files.exists(member.dataDir().resolve("member/peers/host.peers")));
+        member.kill();
+    }
+
+    /** Returns the acknowledged writes. */
+    private static Map<String, String> write(Cluster cluster, int clientCount, int writeCount)
+            throws Exception {
+        try (var writers = new Writers(cluster.members(), clientCount)) {
+            writers.awaitMore(writeCount);
+            return writers.acknowledged();
+        }
+    }
+
+    private static Path wal(MemberProcess member) {
+        return member.dataDir().resolve("member/wal");
     }
 
     private static Host without(String directory, Host host) throws IOException {

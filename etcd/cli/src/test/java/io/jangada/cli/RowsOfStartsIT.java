@@ -109,6 +109,11 @@ class RowsOfStartsIT {
         assertThat(ended.exitCode()).as(ended.output()).isOne();
         assertThat(ended.output().lines().toList().getLast()).contains("belongs to")
                 .containsIgnoringCase("cluster");
+
+        Files.write(other.path("member/wal/member"),
+                Files.readAllBytes(own.path("member/wal/member")));
+        assertThat(scene.doctorServer(other).output())
+                .containsPattern("problem +data .* belongs to");
     }
 
     private static Program.Result runServer(Host host) {

@@ -23,11 +23,11 @@ import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
+import io.jangada.raftnode.repair.LossMark;
+import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
-import io.jangada.raftnode.wire.internal.MalformedFieldException;
-import io.jangada.wal.SlotFile;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -40,6 +40,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -92,15 +94,26 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
                 : Optional.empty();
     }
 
-    /** Whether this member has recorded that it lost data of {@code group}, and no leader has repaired it since. Changes nothing. */
+    /** Records durably that this host has lost data. Its member then needs a repair in each group that starts without a log. */
+    public void markLoss() throws IOException {
+        disk.createDirectories(walDirectory);
+        new LossMark(disk, walDirectory).set();
+    }
+
+    /**
+     * Whether this member has recorded that it lost data of {@code group}, and no leader has repaired it since. Changes nothing.
+     *
+     * @throws IOException if the disk fails, or the record is another member's
+     */
     public boolean awaitsRepair(long group) throws IOException {
-        Optional<Bytes> stored = SlotFile.read(disk, walDirectory.resolve(MemberRecord.FILE),
-                MemberRecord.VERSION, MemberRecord.SLOT_BYTES);
-        try {
-            return stored.isPresent() && MemberRecord.hasLossIn(group, stored.get());
-        } catch (MalformedFieldException corrupt) { // A start ignores such a record too.
-            return false;
-        }
+        return MemberFile.hasStoredLoss(disk, walDirectory.resolve(MemberRecord.FILE), identity,
+                group);
+    }
+
+    /** The members of {@code group} after its last change; empty if they never changed, or the address file is lost. Changes nothing. */
+    public Set<Long> changedMembers(long group) {
+        return new AddressFile(disk, AddressFile.directoryBeside(snapshotDirectory), group).read()
+                .stream().map(Member::id).collect(Collectors.toSet());
     }
 
     /**

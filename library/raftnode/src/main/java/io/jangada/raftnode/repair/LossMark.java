@@ -26,7 +26,8 @@ public record LossMark(Disk disk, Path directory) {
         return disk.exists(directory.resolve(FILE));
     }
 
-    void set() throws IOException {
+    /** Sets the mark durably. The directory must exist. */
+    public void set() throws IOException {
         if (!isSet()) {
             disk.create(directory.resolve(FILE)).close();
         }

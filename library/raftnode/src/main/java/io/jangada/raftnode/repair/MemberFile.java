@@ -8,6 +8,7 @@ import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -62,17 +63,38 @@ public final class MemberFile implements Losses {
         this.nodeLoop = nodeLoop;
         this.failed = failed;
         next = read(file, identity);
-        if (!next.identity.equals(identity)) {
-            throw new IOException(
-                    file.path() + " belongs to " + next.identity + ", not to " + identity
-                            + ": check the data"
-                            + " directory, the cluster ID and the member ID");
-        }
+        requireOwner(identity, next, file.path());
         next.addRun(next.nextNonce(nonce));
         file.write(next.encode());
         disk = new OnDisk(new MemberRecord(next.encode()), false);
         lost.addAll(next.losses.keySet());
         mayBeProvisional = next.isProvisional;
+    }
+
+    /**
+     * Whether the record in {@code path} has a loss in {@code group}. For a host that does not run. Blocks, and changes nothing.
+     *
+     * @throws IOException if the disk fails, or the record is another member's
+     */
+    public static boolean hasStoredLoss(Disk disk, Path path, WalIdentity identity, long group)
+            throws IOException {
+        try {
+            var stored = new MemberRecord(
+                    SlotFile.read(disk, path, MemberRecord.VERSION, MemberRecord.SLOT_BYTES)
+                            .orElse(Bytes.EMPTY));
+            requireOwner(identity, stored, path);
+            return stored.losses.containsKey(group);
+        } catch (MalformedFieldException none) { // A start begins with an empty record too.
+            return false;
+        }
+    }
+
+    private static void requireOwner(WalIdentity identity, MemberRecord stored, Path path)
+            throws IOException {
+        if (!stored.identity.equals(identity)) {
+            throw new IOException(path + " belongs to " + stored.identity + ", not to " + identity
+                    + ": check the data directory, the cluster ID and the member ID");
+        }
     }
 
     private static MemberRecord read(SlotFile file, WalIdentity identity) {

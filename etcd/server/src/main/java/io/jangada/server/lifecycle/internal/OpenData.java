@@ -74,8 +74,10 @@ final class OpenData {
             ScriptMessages.removed(identity.memberId());
             throw removed;
         }
-        StateRepair.refuseSecondHistory(StoredMember.host(home.disk(), config, identity), identity,
-                rebuild, appliedIndex(state));
+        var missingLog = new MissingLog(StoredMember.host(home.disk(), config, identity), identity,
+                rebuild.step(), appliedIndex(state));
+        missingLog.refuseIfAlone();
+        missingLog.maybeRecord();
         EmptyState.begin(state, home.disk(), config.walDir(),
                 new WalIdentity(identity.clusterId(), identity.memberId()),
                 rebuild.isStateReplaced());

@@ -10,7 +10,6 @@ import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
-import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
 import io.jangada.server.admission.internal.Restrictions;
 import io.jangada.server.apply.Members;
@@ -25,7 +24,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -128,22 +126,6 @@ final class StateRepair {
                         + " nothing was changed; keep the data directory, and restore a backup ("
                         + damaged.getMessage() + ")",
                 damaged);
-    }
-
-    /**
-     * Throws if a member that has run before would found its cluster again, alone and without its writes. The state is empty until its
-     * first flush, so the loss of the log can cause that. Two other kinds of member need no such check: one that rebuilds always joins, and
-     * the library finds that any other state is ahead of the log.
-     */
-    static void refuseSecondHistory(StoppedHost files, DataDirectory.Identity identity,
-            RebuildSteps quarantine, long appliedIndex) throws StartException, IOException {
-        if (appliedIndex > 0 || quarantine.step() != Step.NONE) {
-            return;
-        }
-        Optional<String> lost = files.lostLog();
-        if (lost.isPresent() && (isAlone(identity.peerUrls()) || files.isOnlyVoter())) {
-            throw irreparableMismatch(lost.get());
-        }
     }
 
     /** The refusal of a member that lacks its log or its state, and knows nobody to replace it. */

@@ -102,7 +102,7 @@ final class StoredData {
     private void checkFit(StoppedHost host, Map<Long, List<String>> stored)
             throws StartException, IOException {
         long applied = appliedIndex.orElseThrow();
-        StateRepair.refuseSecondHistory(host, identity, quarantine, applied);
+        new MissingLog(host, identity, quarantine.step(), applied).refuseIfAlone();
         Optional<String> mismatch = host.mismatch(DataDirectory.GROUP, applied);
         if (mismatch.isEmpty()) {
             return;
