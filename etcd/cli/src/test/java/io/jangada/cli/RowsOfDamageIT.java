@@ -97,11 +97,17 @@ class RowsOfDamageIT {
     @Row("the log and the state do not match")
     void missingLog(Scene scene) throws Exception {
         List<Host> hosts = scene.cluster(3);
-        assertThat(scene.doctorServer(without("member/wal", hosts.getLast())).output())
+        Host lost = without("member/wal", hosts.getLast());
+        assertThat(scene.doctorServer(lost).output())
                 .containsPattern("warning +data +the log and the state do not match");
+        Files.createFile(Files.createDirectory(lost.path("member/wal")).resolve("lost-data"));
+        assertThat(scene.doctorServer(lost).output()).as("after an interrupted start")
+                .containsPattern("warning +data +this member has lost data");
 
         Host alone = scene.host("alone").serve();
         scene.assertRefused(without("member/wal", alone));
+
+        scene.assertRefused(without("member/db", alone));
     }
 
     /** The learner may have become a voter since the state's last flush, so the member waits. Its state can still found a new cluster. */
@@ -156,7 +162,10 @@ class RowsOfDamageIT {
         scene.assertDiagnosed(majority.getFirst().clientEndpoint());
 
         for (MemberProcess member : majority) {
+            Scene.await("the loss", () -> member.logged().contains("member has lost data"));
             member.kill();
+            assertThat(member.logged()).contains("the WAL is missing", wal(member).toString());
+            assertHasNothingToRescue(scene, member);
             Folders.delete(wal(member));
             Files.move(member.dataDir().resolve("away"), wal(member));
         }
@@ -254,6 +263,15 @@ class RowsOfDamageIT {
         assertThat(scene.doctorServer(founder).output())
                 .as("after a start that took the member for the only voter")
                 .containsPattern("warning +data");
+    }
+
+    private static void assertHasNothingToRescue(Scene scene, MemberProcess member)
+            throws IOException {
+        assertThat(Scene.run("snapshot", "save", "--data-dir=" + member.dataDir(),
+                scene.folder().resolve("snapshot").toString()).output())
+                .contains("nothing to save");
+        assertThat(scene.hostOf(member).set("--force-new-cluster=true").refusal())
+                .contains("has no log");
     }
 
     private static void killWithAddressFile(MemberProcess member) throws InterruptedException {

@@ -107,7 +107,13 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      */
     public boolean awaitsRepair(long group) throws IOException {
         return MemberFile.hasStoredLoss(disk, walDirectory.resolve(MemberRecord.FILE), identity,
-                group);
+                group) || (new LossMark(disk, walDirectory).isSet() && !hasLog(group));
+    }
+
+    /** Whether this member {@linkplain #awaitsRepair awaits a repair}, and its new log has no more than the group's bootstrap. Changes nothing. */
+    public boolean hasLostAll(long group) throws IOException {
+        return awaitsRepair(group) && readLog(group)
+                .filter(log -> log.lastIndex() > Generations.BOOTSTRAP.index()).isEmpty();
     }
 
     /** The members of {@code group} after its last change; empty if they never changed, or the address file is lost. Changes nothing. */
@@ -163,7 +169,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      * member has lost it.
      */
     public void requireLog(long group) throws IOException {
-        if (!hasLog(group)) {
+        if (!hasLog(group) || hasLostAll(group)) {
             throw new IOException("the member has no log in " + walDirectory
                     + "; check that this is the member's WAL directory");
         }

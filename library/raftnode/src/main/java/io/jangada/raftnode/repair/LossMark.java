@@ -22,7 +22,8 @@ public record LossMark(Disk disk, Path directory) {
         return disk.list(directory).stream().anyMatch(name -> name.endsWith(".wal.damaged"));
     }
 
-    boolean isSet() throws IOException {
+    /** Whether the mark exists. */
+    public boolean isSet() throws IOException {
         return disk.exists(directory.resolve(FILE));
     }
 

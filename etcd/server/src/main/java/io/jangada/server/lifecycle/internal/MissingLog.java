@@ -3,6 +3,7 @@ package io.jangada.server.lifecycle.internal;
 
 import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
+import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.Quarantine.Step;
 import java.io.IOException;
@@ -15,33 +16,41 @@ import java.util.Set;
  * <p>The library finds a missing log if the member's record is left in that directory, or if the state is ahead of the log. But the state
  * is empty until its first flush. Then only the address files show that the member has run before. The methods block.
  *
- * @param appliedIndex of the member's state
+ * @param rebuild a member that rebuilds may have set its log aside on purpose
+ * @param storedMembers the IDs that the state lists
  */
 record MissingLog(StoppedHost files, DataDirectory.Identity identity, Step rebuild,
-        long appliedIndex) {
+        Set<Long> storedMembers) {
 
     /** Throws if the log is missing, and the cluster has no other member that could repair this one. Changes nothing. */
     void refuseIfAlone() throws StartException, IOException {
-        Optional<String> lost = find();
-        if (lost.isPresent() && rebuild == Step.NONE && isAlone()) {
+        Optional<String> lost = files.lostLog();
+        if (lost.isPresent() && rebuild == Step.NONE
+                && members().equals(Set.of(identity.memberId()))) {
             throw StateRepair.irreparableMismatch(lost.get());
         }
     }
 
     /** Records the loss, if the log is missing. The member then does not vote until a leader has repaired it. Call it before the log opens. */
     void maybeRecord() throws IOException {
-        if (find().isPresent()) {
-            files.markLoss();
+        Optional<String> lost = files.lostLog();
+        if (lost.isEmpty()) {
+            return;
+        }
+        files.markLoss();
+        if (rebuild == Step.NONE) {
+            Loggers.SERVER.error("the WAL is missing reason=\"{}\" hint=\"{}\"", lost.get(),
+                    "a leader will repair this member. If the other members cannot elect one, stop this member, and"
+                            + " put its whole WAL directory back. If the cluster never had a leader, start all members"
+                            + " with empty data and WAL directories");
         }
     }
 
-    private Optional<String> find() throws IOException {
-        return appliedIndex == 0 ? files.lostLog() : Optional.empty();
-    }
-
-    private boolean isAlone() {
+    private Set<Long> members() {
+        if (!storedMembers.isEmpty()) {
+            return storedMembers;
+        }
         Set<Long> changed = files.changedMembers(DataDirectory.GROUP);
-        return (changed.isEmpty() ? identity.peerUrls().keySet() : changed)
-                .equals(Set.of(identity.memberId()));
+        return changed.isEmpty() ? identity.peerUrls().keySet() : changed;
     }
 }

@@ -75,7 +75,7 @@ final class OpenData {
             throw removed;
         }
         var missingLog = new MissingLog(StoredMember.host(home.disk(), config, identity), identity,
-                rebuild.step(), appliedIndex(state));
+                rebuild.step(), StateRepair.storedPeerUrls(state).keySet());
         missingLog.refuseIfAlone();
         missingLog.maybeRecord();
         EmptyState.begin(state, home.disk(), config.walDir(),
@@ -85,13 +85,10 @@ final class OpenData {
     }
 
     private boolean isEmpty() throws IOException {
-        return appliedIndex(store) == 0 && WalFormat.oldest(home.disk(), config.walDir(),
-                new WalIdentity(identity.clusterId(), identity.memberId())).isEmpty();
-    }
-
-    private static long appliedIndex(MvccStore state) {
-        try (ReadView view = state.view()) {
-            return Applier.applied(view).index();
+        try (ReadView view = store.view()) {
+            return Applier.applied(view).index() == 0
+                    && WalFormat.oldest(home.disk(), config.walDir(),
+                            new WalIdentity(identity.clusterId(), identity.memberId())).isEmpty();
         }
     }
 

@@ -87,6 +87,9 @@ final class StoredData {
                 boolean ignored = host.hasLog(DataDirectory.GROUP);
                 host.lostLog().ifPresent(losses::add);
             }
+            if (host.awaitsRepair(DataDirectory.GROUP)) {
+                losses.add("this member has lost data and does not vote until a leader repairs it");
+            }
         } catch (WalCorruptException damaged) {
             if (StateRepair.isAlone(StateRepair.peerUrls(identity, quarantine, stored))
                     || host.isOnlyVoter()) {
@@ -94,15 +97,12 @@ final class StoredData {
             }
             losses.add("the log is corrupt: " + damaged.getMessage());
         }
-        if (host.awaitsRepair(DataDirectory.GROUP)) {
-            losses.add("this member has lost data and does not vote until a leader repairs it");
-        }
     }
 
     private void checkFit(StoppedHost host, Map<Long, List<String>> stored)
             throws StartException, IOException {
         long applied = appliedIndex.orElseThrow();
-        new MissingLog(host, identity, quarantine.step(), applied).refuseIfAlone();
+        new MissingLog(host, identity, quarantine.step(), stored.keySet()).refuseIfAlone();
         Optional<String> mismatch = host.mismatch(DataDirectory.GROUP, applied);
         if (mismatch.isEmpty()) {
             return;

@@ -99,7 +99,7 @@ public final class MemberExport {
             GroupExport log = host.applyWholeLog(DataDirectory.GROUP,
                     new Applier(store, identity.members(), new ApplyObserver() {}));
             try (ReadView view = store.view()) {
-                if (Applier.applied(view).index() == 0) {
+                if (Applier.applied(view).index() == 0 || host.hasLostAll(DataDirectory.GROUP)) {
                     throw new StartException(
                             "the member has no data yet, so there is nothing to save: check --wal-dir,"
                                     + " or use a different member's data directory");
