@@ -41,8 +41,7 @@ record MissingLog(StoppedHost files, DataDirectory.Identity identity, Step rebui
         if (rebuild == Step.NONE) {
             Loggers.SERVER.error("the WAL is missing reason=\"{}\" hint=\"{}\"", lost.get(),
                     "a leader will repair this member. If the other members cannot elect one, stop this member, and"
-                            + " put its whole WAL directory back. If the cluster never had a leader, start all members"
-                            + " with empty data and WAL directories");
+                            + " put its whole WAL directory back");
         }
     }
 
