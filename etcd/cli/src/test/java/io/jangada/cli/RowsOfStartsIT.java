@@ -114,6 +114,8 @@ class RowsOfStartsIT {
                 Files.readAllBytes(own.path("member/wal/member")));
         assertThat(scene.doctorServer(other).output())
                 .containsPattern("problem +data .* belongs to");
+        assertThat(Scene.run("snapshot", "save", "--data-dir=" + other.path(""),
+                scene.folder().resolve("rescued").toString()).exitCode()).isZero();
     }
 
     private static Program.Result runServer(Host host) {

@@ -112,8 +112,9 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
 
     /** Whether this member {@linkplain #awaitsRepair awaits a repair}, and its new log has no more than the group's bootstrap. Changes nothing. */
     public boolean hasLostAll(long group) throws IOException {
-        return awaitsRepair(group) && readLog(group)
-                .filter(log -> log.lastIndex() > Generations.BOOTSTRAP.index()).isEmpty();
+        long lastIndex = readLog(group).map(StoredGroup::lastIndex).orElse(0L);
+        // In this order: the rescue of an intact log must not depend on the member's record.
+        return lastIndex <= Generations.BOOTSTRAP.index() && awaitsRepair(group);
     }
 
     /** The members of {@code group} after its last change; empty if they never changed, or the address file is lost. Changes nothing. */
