@@ -209,6 +209,32 @@ class RowsOfDamageIT {
         assertThat(cluster.start().assertEqualData()).containsAllEntriesOf(acknowledged);
     }
 
+    /** The member has started anew on an empty directory, and then gets its old log back. */
+    @Row("the log and the state do not match")
+    void logOfAnotherHistory(Scene scene) throws Exception {
+        Host host = scene.host("m1").serve();
+        for (int i = 0; i < 10; i++) {
+            host.put("old" + i, "value");
+        }
+        host.close();
+        Path old = Files.move(host.path("member/wal"), scene.folder().resolve("old"));
+        host.wipe().serve().close();
+        host.serve().put("new", "kept");
+        host.close();
+        Path own = Files.move(host.path("member/wal"), scene.folder().resolve("own"));
+        Files.move(old, host.path("member/wal"));
+
+        scene.assertRefused(host);
+        assertThat(Scene.run("snapshot", "save", "--data-dir=" + host.path(""),
+                scene.folder().resolve("snapshot").toString()).output())
+                .contains("different histories");
+        assertThat(host.set("--force-new-cluster=true").refusal()).contains("different histories");
+
+        Files.move(own, without("member/wal", host).path("member/wal"));
+        assertThat(host.set("--force-new-cluster=false").serve().run("get", "", "--prefix"))
+                .contains("kept").doesNotContain("old");
+    }
+
     /** The log of a restored member starts after its state. */
     @Row("the log starts after entry")
     void missingState(Scene scene) throws Exception {

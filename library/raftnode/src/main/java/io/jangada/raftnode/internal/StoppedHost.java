@@ -22,6 +22,7 @@ import io.jangada.raftnode.log.TailEnd;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.repair.LossMark;
 import io.jangada.raftnode.repair.MemberFile;
@@ -134,13 +135,17 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     }
 
     /**
-     * Why a start would find that the log does not fit a state at {@code appliedIndex}. Reads the whole log, and changes nothing. So it
+     * Why a start would find that the log does not fit a state at {@code applied}. Reads the whole log, and changes nothing. So it
      * opens no snapshot, and assumes that an existing one closes a gap.
      *
-     * @throws IOException as {@link Wal#open}
+     * @throws IOException as {@link Wal#open} and {@link LogMatching#require}
      */
-    public Optional<String> mismatch(long group, long appliedIndex) throws IOException {
+    public Optional<String> mismatch(long group, EntryId applied) throws IOException {
         Optional<StoredGroup> log = readLog(group);
+        if (log.isPresent()) {
+            LogMatching.require(log.get(), applied);
+        }
+        long appliedIndex = applied.index();
         long lastIndex = log.map(StoredGroup::lastIndex).orElse(0L);
         if (appliedIndex > lastIndex) {
             return Optional.of("the state has applied entry " + appliedIndex + ", but the log in "

@@ -20,6 +20,7 @@ import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Bindings;
@@ -166,8 +167,8 @@ public final class GroupLoader {
      *
      * @param storage is empty, and gets the log
      * @param agreement null without a host
-     * @throws IOException if the disk fails, or if state and log do not match and no other
-     *     member can help
+     * @throws IOException if the disk fails, if state and log come from different histories, or if
+     *     one of them is incomplete and no other member can help
      */
     public Loaded load(GroupStorage storage, FileRestore files, @Nullable Agreement agreement)
             throws IOException {
@@ -178,6 +179,8 @@ public final class GroupLoader {
         }
         if (applied.index() < Math.max(mark.index(), 1)) {
             applied = fromFile(applied);
+        } else {
+            LogMatching.require(stored, applied.last());
         }
         checkGeneration(applied);
         if (applied.index() > lastIndex) {
@@ -271,15 +274,7 @@ public final class GroupLoader {
     private void readLog() throws IOException {
         mark = stored.mark();
         hardState = stored.hardState();
-        lastIndex = stored.lastIndex();
-        /*
-         * These entries have an earlier term than the mark. Terms never decrease along a log, so
-         * the entries come from the log that a snapshot replaced.
-         */
-        if (lastIndex > mark.index() && !Generations.isEmptyStart(mark.id())
-                && term(mark.index() + 1) < mark.id().term()) {
-            lastIndex = mark.index();
-        }
+        lastIndex = LogMatching.lastIndex(stored);
     }
 
     private long term(long index) throws IOException {

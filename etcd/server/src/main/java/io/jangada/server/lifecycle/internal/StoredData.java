@@ -3,6 +3,7 @@ package io.jangada.server.lifecycle.internal;
 
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.backend.CorruptBackendException;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Reads a stopped member in the order of a start, and lets {@link StateRepair} judge what it finds. It changes no file. For one thread,
@@ -31,7 +31,7 @@ final class StoredData {
     private final Quarantine quarantine;
     private final List<String> losses = new ArrayList<>();
     /** Empty if the state cannot be read. */
-    private OptionalLong appliedIndex = OptionalLong.empty();
+    private Optional<EntryId> lastApplied = Optional.empty();
 
     private StoredData(ServerConfig config) throws StartException, IOException {
         this.config = config;
@@ -66,8 +66,8 @@ final class StoredData {
         }
         try (MvccStore store = StoredMember.state(config)) {
             StoredMember.refuseIfRemoved(store, identity.memberId());
-            appliedIndex = OptionalLong.of(store.meta(AppliedRecord.NAME).map(AppliedRecord::decode)
-                    .orElse(AppliedState.NONE).index());
+            lastApplied = Optional.of(store.meta(AppliedRecord.NAME).map(AppliedRecord::decode)
+                    .orElse(AppliedState.NONE).last());
             return StateRepair.storedPeerUrls(store);
         } catch (CorruptBackendException damaged) {
             StateRepair.requireOthers(StateRepair.peerUrls(identity, quarantine, Map.of()),
@@ -81,7 +81,7 @@ final class StoredData {
     private void checkLog(Map<Long, List<String>> stored) throws StartException, IOException {
         StoppedHost host = StoredMember.host(config, identity);
         try {
-            if (appliedIndex.isPresent()) {
+            if (lastApplied.isPresent()) {
                 checkFit(host, stored);
             } else {
                 boolean ignored = host.hasLog(DataDirectory.GROUP);
@@ -101,7 +101,7 @@ final class StoredData {
 
     private void checkFit(StoppedHost host, Map<Long, List<String>> stored)
             throws StartException, IOException {
-        long applied = appliedIndex.orElseThrow();
+        EntryId applied = lastApplied.orElseThrow();
         new MissingLog(host, identity, quarantine.step(), stored.keySet()).refuseIfAlone();
         Optional<String> mismatch = host.mismatch(DataDirectory.GROUP, applied);
         if (mismatch.isEmpty()) {
@@ -109,7 +109,7 @@ final class StoredData {
         }
         boolean listsOnlyItself = StateRepair
                 .isAlone(StateRepair.peerUrls(identity, quarantine, stored));
-        if (host.isAloneByLog(DataDirectory.GROUP, applied, listsOnlyItself)
+        if (host.isAloneByLog(DataDirectory.GROUP, applied.index(), listsOnlyItself)
                 .orElse(stored.size() == 1)) {
             throw StateRepair.irreparableMismatch(mismatch.get());
         }

@@ -1,0 +1,50 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.protocol.internal;
+
+import io.jangada.raft.model.EntryId;
+import io.jangada.wal.StoredGroup;
+import java.io.IOException;
+
+/** Uses terms to check that a stored log continues its mark and its state (Raft thesis 3.5). The methods block, and change nothing. */
+public final class LogMatching {
+    private LogMatching() {}
+
+    /**
+     * The last index of {@code log} that counts. Terms never decrease along a log. So entries that begin with an earlier term than the
+     * mark come from the log that a snapshot replaced.
+     */
+    public static long lastIndex(StoredGroup log) throws IOException {
+        EntryId mark = log.mark().id();
+        boolean isReplaced = log.lastIndex() > mark.index() && !Generations.isEmptyStart(mark)
+                && term(log, mark.index() + 1) < mark.term();
+        return isReplaced ? mark.index() : log.lastIndex();
+    }
+
+    /**
+     * Throws if {@code log} has a different entry at the index of {@code applied}. The member must not apply that log's later entries to
+     * its state. It must not drop the log for a repair either, because nothing proves which of the two is right.
+     *
+     * @param applied the state's last entry; with term 0, it tells nothing about the log
+     */
+    public static void require(StoredGroup log, EntryId applied) throws IOException {
+        long index = applied.index();
+        if (applied.term() == 0 || index < log.mark().index() || index > lastIndex(log)) {
+            return;
+        }
+        long logged = term(log, index);
+        if (logged != applied.term()) {
+            throw new IOException("group " + log.group()
+                    + ": the log and the state do not match: entry " + index + " has term " + logged
+                    + " in the log, but term " + applied.term()
+                    + " in the state. They come from different histories, for example because an old WAL was put back."
+                    + " Keep both, and put back the WAL and the state that belong together. If those are lost and another"
+                    + " member leads, remove this member and add it again. Otherwise restore a backup");
+        }
+    }
+
+    private static long term(StoredGroup log, long index) throws IOException {
+        return index == log.mark().index()
+                ? log.mark().id().term()
+                : log.read(index, 0).get(0).term();
+    }
+}
