@@ -44,7 +44,10 @@ public interface StateMachine<R> {
      */
     boolean isPersistent();
 
-    /** The state in the state machine's own storage; {@link AppliedState#NONE} if it has none. */
+    /**
+     * The state in the state machine's own storage; {@link AppliedState#NONE} if it has none. Return the last entry's real term. The
+     * group does not start if that term contradicts the log.
+     */
     AppliedState recover() throws IOException;
 
     /**

@@ -1,73 +1,135 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.raftnode.DirectoryGroup.Peer;
-import io.jangada.wal.disk.FileDisk;
+import io.jangada.raft.model.EntryId;
+import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member's log has a different entry at the index that its state has reached. */
-@Tag("slow")
+/** A member's log and its state disagree about the term of an entry. */
 class OtherHistoryTest {
-    private final Path home;
+    private static final Path SNAPSHOTS = Path.of("/member/snap");
 
-    OtherHistoryTest(@TempDir Path home) {
-        this.home = home;
-    }
-
-    /* After a save, only the log's mark has the term of that entry. */
+    /* The other state ends within the log, at its last entry, or beyond it. After a snapshot, only the log's mark has that last term. */
     @ParameterizedTest
-    @CsvSource({"1, false", "1, true", "3, false", "3, true"})
-    void startIsRefusedUntilTheRightLogIsBack(int count, boolean isCompacted) throws IOException {
-        try (DirectoryGroup own = group("own", count);
-                DirectoryGroup other = group("other", count)) {
-            own.leader();
-            own.pass(3);
-            own.peers.forEach(Peer::stop);
-            for (Peer peer : own.peers) {
-                peer.open().start();
-            }
-            own.write("own");
-            own.pass(3);
-            Peer member = own.peers.get(0);
-            member.save();
-            Peer twin = other.peers.get(0);
-            while (twin.node().status().applied() < member.node().status().applied()) {
-                other.write("other");
-                other.pass(3);
-            }
-            if (isCompacted) {
-                twin.save();
-            }
-            other.write("later");
-            swapLogs(member, twin);
-
-            assertThatThrownBy(member.open()::start).isInstanceOf(IOException.class)
-                    .hasMessageContaining("different histories");
-
-            swapLogs(member, twin);
-            member.open().start();
-            own.write("again");
-            own.assertAllHave("own", "again");
+    @CsvSource({"1, -1, false", "3, -1, false", "3, 0, true", "3, 5, false", "3, 5, true"})
+    void startIsRefusedUntilTheRightStateIsBack(int size, int ahead, boolean hasSnapshot)
+            throws IOException {
+        Cluster cluster = inALaterTerm(size);
+        if (hasSnapshot) {
+            cluster.result(cluster.node(1).takeSnapshot());
         }
+        Journal own = cluster.journal(1).keepState();
+        cluster.stop(1);
+
+        assertRefused(cluster, other(own.at().index() + ahead).journal(1).keepState());
+
+        cluster.start(1, GroupStart.NEW, own);
+        assertGoesOn(cluster);
     }
 
-    private DirectoryGroup group(String name, int count) throws IOException {
-        return new DirectoryGroup(Files.createDirectory(home.resolve(name)), count, FileDisk::new);
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 5})
+    void snapshotOfAnotherHistoryLeavesTheLogIntact(int ahead) throws IOException {
+        Cluster cluster = inALaterTerm(1);
+        Cluster other = other(cluster.journal(1).at().index() + ahead);
+        other.result(other.node(1).takeSnapshot());
+        Path snapshot = SNAPSHOTS.resolve(other.disk(1).list(SNAPSHOTS).get(0));
+        cluster.stop(1);
+        cluster.disk(1).putBack(snapshot, other.disk(1));
+
+        assertRefused(cluster, new Journal());
+
+        cluster.disk(1).vanish(snapshot);
+        cluster.start(1, GroupStart.NEW);
+        assertGoesOn(cluster);
     }
 
-    private void swapLogs(Peer one, Peer other) throws IOException {
-        one.stop();
-        other.stop();
-        Path aside = Files.move(one.directory().resolve("wal"), home.resolve("aside"));
-        Files.move(other.directory().resolve("wal"), one.directory().resolve("wal"));
-        Files.move(aside, other.directory().resolve("wal"));
+    @Test
+    void oldLogWithAReplacedTailIsRepaired() throws IOException {
+        Cluster cluster = Cluster.of(3);
+        long former = cluster.awaitLeader();
+        cluster.write(former, "a");
+        cluster.hub.isolate(former);
+        for (int i = 0; i < 9; i++) {
+            CompletableFuture<?> unusedResult = cluster.node(former).propose(Journal.line("lost"));
+        }
+        cluster.await(() -> cluster.leader() != former && cluster.leader() != 0, "a new leader");
+        MemoryDisk old = cluster.disk(former).copy();
+        cluster.hub.heal();
+        cluster.write(cluster.leader(), "b");
+        Journal state = cluster.journal(former).keepState();
+        cluster.await(() -> state.lines().contains("b"), "the new entry");
+        cluster.stop(former);
+        cluster.disks.put(former, old);
+
+        cluster.start(former, GroupStart.NEW, state);
+
+        assertGoesOn(cluster);
+    }
+
+    @Test
+    void stateWithoutATermMatchesEveryLog() throws IOException {
+        Cluster cluster = inALaterTerm(1);
+        Journal state = cluster.journal(1).keepState();
+        cluster.stop(1);
+        state.initialize(
+                new AppliedState(new EntryId(0, state.at().index()), state.at().confState()));
+
+        cluster.start(1, GroupStart.NEW, state);
+
+        assertGoesOn(cluster);
+    }
+
+    /** Has written "a" and "b" under its second leader. */
+    private static Cluster inALaterTerm(int size) throws IOException {
+        Cluster cluster = Cluster.of(size, builder -> builder.catchUpEntries(0));
+        cluster.awaitLeader();
+        cluster.loops.runFor(Duration.ofSeconds(1));
+        List<Long> ids = List.copyOf(cluster.running.keySet());
+        ids.forEach(cluster::stop);
+        for (long id : ids) {
+            cluster.start(id, GroupStart.NEW);
+        }
+        cluster.write(cluster.awaitLeader(), "a");
+        cluster.write(cluster.leader(), "b");
+        cluster.loops.runFor(Duration.ofSeconds(1));
+        return cluster;
+    }
+
+    /** Has written up to {@code index} under its first leader. */
+    private static Cluster other(long index) throws IOException {
+        Cluster other = Cluster.of(1);
+        while (other.journal(1).at().index() < index) {
+            other.write(other.awaitLeader(), "other");
+        }
+        assertThat(other.journal(1).at().index()).isEqualTo(index);
+        return other;
+    }
+
+    private static void assertRefused(Cluster cluster, Journal state) throws IOException {
+        RaftHost host = cluster.open(1);
+        assertThatThrownBy(() -> cluster.startGroup(host, 1, GroupStart.NEW, state))
+                .isInstanceOf(IOException.class).hasMessageContaining("different histories");
+        cluster.result(host.closeAsync());
+    }
+
+    private static void assertGoesOn(Cluster cluster) {
+        cluster.write(cluster.awaitLeader(), "next");
+        for (Cluster.Running member : cluster.running.values()) {
+            cluster.await(() -> member.journal().lines().contains("next")
+                    && member.node().status().votes(), "a voter with the last line");
+            assertThat(member.journal().lines()).containsExactly("a", "b", "next");
+        }
     }
 }
