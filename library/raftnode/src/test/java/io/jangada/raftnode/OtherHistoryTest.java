@@ -32,7 +32,7 @@ class OtherHistoryTest {
         Journal own = cluster.journal(1).keepState();
         cluster.stop(1);
 
-        assertRefused(cluster, other(own.at().index() + ahead).journal(1).keepState());
+        assertRefused(cluster, 1, other(own.at().index() + ahead).journal(1).keepState());
 
         cluster.start(1, GroupStart.NEW, own);
         assertGoesOn(cluster);
@@ -48,15 +48,31 @@ class OtherHistoryTest {
         cluster.stop(1);
         cluster.disk(1).putBack(snapshot, other.disk(1));
 
-        assertRefused(cluster, new Journal());
+        assertRefused(cluster, 1, new Journal());
 
         cluster.disk(1).vanish(snapshot);
         cluster.start(1, GroupStart.NEW);
         assertGoesOn(cluster);
     }
 
+    /* The crash loses the latest commit index, so the log's last entry looks uncommitted. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void lastEntryOfACrashedMemberIsKept(int size) throws IOException {
+        Cluster cluster = inALaterTerm(size);
+        AppliedState last = cluster.journal(1).at();
+        Journal foreign = new Journal().keepState();
+        foreign.initialize(new AppliedState(new EntryId(9, last.index()), last.confState()));
+        cluster.crash(1);
+
+        assertRefused(cluster, 1, foreign);
+
+        cluster.start(1, GroupStart.NEW);
+        assertGoesOn(cluster);
+    }
+
     @Test
-    void oldLogWithAReplacedTailIsRepaired() throws IOException {
+    void oldLogWithAReplacedTailIsRefusedUntilTheMemberIsAddedAgain() throws IOException {
         Cluster cluster = Cluster.of(3);
         long former = cluster.awaitLeader();
         cluster.write(former, "a");
@@ -73,8 +89,12 @@ class OtherHistoryTest {
         cluster.stop(former);
         cluster.disks.put(former, old);
 
-        cluster.start(former, GroupStart.NEW, state);
+        assertRefused(cluster, former, state);
 
+        cluster.succeed(cluster.node(cluster.awaitLeader()).membership().remove(former));
+        cluster.start(4, GroupStart.JOIN);
+        cluster.succeed(cluster.node(cluster.leader()).membership()
+                .addVoter(new Member(4, List.of()), Cluster.LONG));
         assertGoesOn(cluster);
     }
 
@@ -117,8 +137,8 @@ class OtherHistoryTest {
         return other;
     }
 
-    private static void assertRefused(Cluster cluster, Journal state) throws IOException {
-        RaftHost host = cluster.open(1);
+    private static void assertRefused(Cluster cluster, long id, Journal state) throws IOException {
+        RaftHost host = cluster.open(id);
         assertThatThrownBy(() -> cluster.startGroup(host, 1, GroupStart.NEW, state))
                 .isInstanceOf(IOException.class).hasMessageContaining("different histories");
         cluster.result(host.closeAsync());

@@ -70,13 +70,13 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      * changes nothing.
      *
      * @param listsOnlyItself whether the group's configuration names no other member
-     * @return empty if the log does not reach {@code applied}: then the state knows the members better
+     * @return empty if the log ends before {@code appliedIndex}: then the state knows the members better
      */
-    public Optional<Boolean> isAloneByLog(long group, EntryId applied, boolean listsOnlyItself)
+    public Optional<Boolean> isAloneByLog(long group, long appliedIndex, boolean listsOnlyItself)
             throws IOException {
         Optional<StoredGroup> found = readLog(group)
-                .filter(stored -> stored.lastIndex() >= applied.index());
-        if (found.isEmpty() || LogMatching.conflicts(found.get(), applied)) {
+                .filter(stored -> stored.lastIndex() >= appliedIndex);
+        if (found.isEmpty()) {
             return Optional.empty();
         }
         StoredGroup log = found.get();
@@ -138,19 +138,14 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      * Why a start would find that the log does not fit a state at {@code applied}. Reads the whole log, and changes nothing. So it
      * opens no snapshot, and assumes that an existing one closes a gap.
      *
-     * @throws IOException as {@link Wal#open} and {@link LogMatching#requireOneHistory}
+     * @throws IOException as {@link Wal#open} and {@link LogMatching#checkState}
      */
     public Optional<String> mismatch(long group, EntryId applied) throws IOException {
         Optional<StoredGroup> log = readLog(group);
-        long appliedIndex = applied.index();
         if (log.isPresent()) {
-            LogMatching.requireOneHistory(log.get(), applied);
-            if (LogMatching.conflicts(log.get(), applied)) {
-                return Optional
-                        .of("the state has applied entry " + appliedIndex + ", but the log in "
-                                + walDirectory + " has an uncommitted entry of another term there");
-            }
+            LogMatching.checkState(log.get(), applied);
         }
+        long appliedIndex = applied.index();
         long lastIndex = log.map(StoredGroup::lastIndex).orElse(0L);
         if (appliedIndex > lastIndex) {
             return Optional.of("the state has applied entry " + appliedIndex + ", but the log in "

@@ -179,16 +179,10 @@ public final class GroupLoader {
         }
         if (applied.index() < Math.max(mark.index(), 1)) {
             applied = fromFile(applied);
+        } else {
+            LogMatching.checkState(stored, applied.last());
         }
         checkGeneration(applied);
-        LogMatching.requireOneHistory(stored, applied.last());
-        if (applied.index() > mark.index() && LogMatching.conflicts(stored, applied.last())) {
-            lastIndex = applied.index() - 1;
-            beginAnew(applied, "group " + config.group() + ": the state machine has applied entry "
-                    + applied.last()
-                    + ", but the log has an uncommitted entry of another term there"
-                    + ": the log and the state do not match. The log may be an older copy");
-        }
         if (applied.index() > lastIndex) {
             beginAnew(applied, "group " + config.group() + ": the state machine has applied entry "
                     + applied.last() + ", but the log ends at index "
@@ -321,7 +315,7 @@ public final class GroupLoader {
     private AppliedState restore(SnapshotFile file) throws IOException {
         AppliedState at = new AppliedState(file.id(), file.confState());
         if (!logHas(file.id())) {
-            LogMatching.requireOneHistory(stored, file.id());
+            LogMatching.checkSnapshot(stored, file);
             rewrite(false, new SnapshotMark(file.id(), file.confState()));
         }
         try (InputStream in = file.open()) {

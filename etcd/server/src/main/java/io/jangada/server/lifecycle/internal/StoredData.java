@@ -109,7 +109,7 @@ final class StoredData {
         }
         boolean listsOnlyItself = StateRepair
                 .isAlone(StateRepair.peerUrls(identity, quarantine, stored));
-        if (host.isAloneByLog(DataDirectory.GROUP, applied, listsOnlyItself)
+        if (host.isAloneByLog(DataDirectory.GROUP, applied.index(), listsOnlyItself)
                 .orElse(stored.size() == 1)) {
             throw StateRepair.irreparableMismatch(mismatch.get());
         }

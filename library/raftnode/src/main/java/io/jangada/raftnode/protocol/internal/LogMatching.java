@@ -2,14 +2,15 @@
 package io.jangada.raftnode.protocol.internal;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 
 /**
  * Compares the terms of a stored log with those of its mark and of a state (Raft thesis 3.5). The methods block, and change nothing.
  *
- * <p>Two histories can have the same terms, for example before and after the wipe of an only voter. This class cannot tell those apart. A
- * state with term 0 matches every log.
+ * <p>Terms cannot reveal every foreign state. These pass: a history with the same terms, a state that ends before the log's mark, a state
+ * beyond the log or a snapshot beyond the commit index in a later term, and a state with term 0.
  */
 public final class LogMatching {
     private LogMatching() {}
@@ -26,36 +27,40 @@ public final class LogMatching {
     }
 
     /**
-     * Whether {@code log} has a different entry at the index of {@code applied}. If {@link #requireOneHistory} passes, a leader has
-     * replaced that entry before it was committed, and the log is an older copy.
+     * Throws if a state that has applied {@code applied} contradicts {@code log}. An entry that looks uncommitted counts too, because the
+     * stored commit index may lag. Nothing proves which of the two is right, so the member must neither combine them nor drop one.
      */
-    public static boolean conflicts(StoredGroup log, EntryId applied) throws IOException {
-        return applied.term() > 0 && applied.index() > log.mark().index()
-                && applied.index() <= lastIndex(log)
-                && term(log, applied.index()) != applied.term();
+    public static void checkState(StoredGroup log, EntryId applied) throws IOException {
+        check(log, applied.index() <= lastIndex(log) ? applied.index() : commit(log), applied,
+                "the state machine");
     }
 
-    /**
-     * Throws if {@code applied} contradicts the committed entries of {@code log}. Nothing proves which of the two is right, so the member
-     * must neither combine them nor drop one for a repair.
-     */
-    public static void requireOneHistory(StoredGroup log, EntryId applied) throws IOException {
-        long commit = Math.max(log.mark().index(),
-                Math.min(log.hardState().commit(), lastIndex(log)));
-        long index = Math.min(applied.index(), commit);
-        if (applied.term() == 0 || index < Math.max(log.mark().index(), 1)) {
+    /** Throws if {@code file} contradicts the committed entries of {@code log}. A leader's snapshot may replace the other entries. */
+    public static void checkSnapshot(StoredGroup log, SnapshotFile file) throws IOException {
+        check(log, Math.min(file.id().index(), commit(log)), file.id(),
+                "the snapshot " + file.path());
+    }
+
+    /** Throws unless the log's entry at {@code index} can be {@code last}, or come before it. */
+    private static void check(StoredGroup log, long index, EntryId last, String holder)
+            throws IOException {
+        if (last.term() == 0 || index < Math.max(log.mark().index(), 1)) {
             return;
         }
         long logged = term(log, index);
-        if (index == applied.index() ? logged != applied.term() : logged > applied.term()) {
+        if (index == last.index() ? logged != last.term() : logged > last.term()) {
             throw new IOException("group " + log.group()
-                    + ": the log and the state do not match: the log has committed entry " + index
-                    + " with term " + logged + ", but the state reports entry " + applied.index()
-                    + " with term " + applied.term()
-                    + ". They come from different histories, for example because an old WAL was put back."
+                    + ": the log and the state do not match: the log has entry " + index
+                    + " with term " + logged + ", but " + holder + " reports entry " + last.index()
+                    + " with term " + last.term()
+                    + ". They come from different histories, for example because old files were put back."
                     + " Keep both, and put back the WAL and the state that belong together. If those are lost and another"
                     + " member leads, remove this member and add it again. Otherwise restore a backup");
         }
+    }
+
+    private static long commit(StoredGroup log) throws IOException {
+        return Math.max(log.mark().index(), Math.min(log.hardState().commit(), lastIndex(log)));
     }
 
     private static long term(StoredGroup log, long index) throws IOException {
