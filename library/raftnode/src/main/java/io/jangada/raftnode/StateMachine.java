@@ -45,8 +45,8 @@ public interface StateMachine<R> {
     boolean isPersistent();
 
     /**
-     * The state in the state machine's own storage; {@link AppliedState#NONE} if it has none. Return the last entry's real term, or
-     * 0 if you have not stored it. The group does not start if the log has another term for that entry.
+     * The state in the state machine's own storage; {@link AppliedState#NONE} if it has none. Return the last entry's real term. The
+     * group does not start if the log has another term for that entry.
      */
     AppliedState recover() throws IOException;
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.raft.model.EntryId;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,12 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member's log and its state disagree about the term of an entry. */
 class OtherHistoryTest {
-    private static final Path SNAPSHOTS = Path.of("/member/snap");
-
-    /* The other state ends within the log, at its last entry, or beyond it. After a snapshot, only the log's mark has that last term. */
+    /* The other state ends within the log, or at its last entry. After a snapshot, only the log's mark has that last term. */
     @ParameterizedTest
-    @CsvSource({"1, -1, false", "3, -1, false", "3, 0, true", "3, 5, false", "3, 5, true"})
-    void startIsRefusedUntilTheRightStateIsBack(int size, int ahead, boolean hasSnapshot)
+    @CsvSource({"1, 1, false", "3, 1, false", "3, 0, true"})
+    void startIsRefusedUntilTheRightStateIsBack(int size, int behind, boolean hasSnapshot)
             throws IOException {
         Cluster cluster = inALaterTerm(size);
         if (hasSnapshot) {
@@ -32,26 +29,9 @@ class OtherHistoryTest {
         Journal own = cluster.journal(1).keepState();
         cluster.stop(1);
 
-        assertRefused(cluster, 1, other(own.at().index() + ahead).journal(1).keepState());
+        assertRefused(cluster, 1, other(own.at().index() - behind).journal(1).keepState());
 
         cluster.start(1, GroupStart.NEW, own);
-        assertGoesOn(cluster);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {-1, 5})
-    void snapshotOfAnotherHistoryLeavesTheLogIntact(int ahead) throws IOException {
-        Cluster cluster = inALaterTerm(1);
-        Cluster other = other(cluster.journal(1).at().index() + ahead);
-        other.result(other.node(1).takeSnapshot());
-        Path snapshot = SNAPSHOTS.resolve(other.disk(1).list(SNAPSHOTS).get(0));
-        cluster.stop(1);
-        cluster.disk(1).putBack(snapshot, other.disk(1));
-
-        assertRefused(cluster, 1, new Journal());
-
-        cluster.disk(1).vanish(snapshot);
-        cluster.start(1, GroupStart.NEW);
         assertGoesOn(cluster);
     }
 

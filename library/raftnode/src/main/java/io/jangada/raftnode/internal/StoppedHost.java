@@ -138,12 +138,12 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      * Why a start would find that the log does not fit a state at {@code applied}. Reads the whole log, and changes nothing. So it
      * opens no snapshot, and assumes that an existing one closes a gap.
      *
-     * @throws IOException as {@link Wal#open} and {@link LogMatching#checkState}
+     * @throws IOException as {@link Wal#open} and {@link LogMatching#require}
      */
     public Optional<String> mismatch(long group, EntryId applied) throws IOException {
         Optional<StoredGroup> log = readLog(group);
         if (log.isPresent()) {
-            LogMatching.checkState(log.get(), applied);
+            LogMatching.require(log.get(), applied);
         }
         long appliedIndex = applied.index();
         long lastIndex = log.map(StoredGroup::lastIndex).orElse(0L);

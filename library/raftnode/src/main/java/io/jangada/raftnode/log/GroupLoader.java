@@ -180,7 +180,7 @@ public final class GroupLoader {
         if (applied.index() < Math.max(mark.index(), 1)) {
             applied = fromFile(applied);
         } else {
-            LogMatching.checkState(stored, applied.last());
+            LogMatching.require(stored, applied.last());
         }
         checkGeneration(applied);
         if (applied.index() > lastIndex) {
@@ -315,7 +315,6 @@ public final class GroupLoader {
     private AppliedState restore(SnapshotFile file) throws IOException {
         AppliedState at = new AppliedState(file.id(), file.confState());
         if (!logHas(file.id())) {
-            LogMatching.checkSnapshot(stored, file);
             rewrite(false, new SnapshotMark(file.id(), file.confState()));
         }
         try (InputStream in = file.open()) {

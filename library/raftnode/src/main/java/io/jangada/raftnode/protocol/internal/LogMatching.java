@@ -2,16 +2,10 @@
 package io.jangada.raftnode.protocol.internal;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 
-/**
- * Compares the terms of a stored log with those of its mark and of a state (Raft thesis 3.5). The methods block, and change nothing.
- *
- * <p>Terms cannot reveal every foreign state. These pass: a history with the same terms, a state that ends before the log's mark, a state
- * beyond the log or a snapshot beyond the commit index in a later term, and a state with term 0.
- */
+/** Uses terms to check that a stored log continues its mark and its state (Raft thesis 3.5). The methods block, and change nothing. */
 public final class LogMatching {
     private LogMatching() {}
 
@@ -27,40 +21,29 @@ public final class LogMatching {
     }
 
     /**
-     * Throws if a state that has applied {@code applied} contradicts {@code log}. An entry that looks uncommitted counts too, because the
-     * stored commit index may lag. Nothing proves which of the two is right, so the member must neither combine them nor drop one.
+     * Throws if {@code log} has a different entry at the index of {@code applied}. The member must not apply that log's later entries to
+     * its state. It must not drop the log for a repair either, because nothing proves which of the two is right. An entry that looks
+     * uncommitted counts too, because the stored commit index may lag.
+     *
+     * <p>A foreign state passes if it has the same term, or ends before the log's mark or beyond its last entry.
+     *
+     * @param applied the state's last entry; with term 0, it tells nothing about the log
      */
-    public static void checkState(StoredGroup log, EntryId applied) throws IOException {
-        check(log, applied.index() <= lastIndex(log) ? applied.index() : commit(log), applied,
-                "the state machine");
-    }
-
-    /** Throws if {@code file} contradicts the committed entries of {@code log}. A leader's snapshot may replace the other entries. */
-    public static void checkSnapshot(StoredGroup log, SnapshotFile file) throws IOException {
-        check(log, Math.min(file.id().index(), commit(log)), file.id(),
-                "the snapshot " + file.path());
-    }
-
-    /** Throws unless the log's entry at {@code index} can be {@code last}, or come before it. */
-    private static void check(StoredGroup log, long index, EntryId last, String holder)
-            throws IOException {
-        if (last.term() == 0 || index < Math.max(log.mark().index(), 1)) {
+    public static void require(StoredGroup log, EntryId applied) throws IOException {
+        long index = applied.index();
+        if (applied.term() == 0 || index < log.mark().index() || index > lastIndex(log)) {
             return;
         }
         long logged = term(log, index);
-        if (index == last.index() ? logged != last.term() : logged > last.term()) {
+        if (logged != applied.term()) {
             throw new IOException("group " + log.group()
-                    + ": the log and the state do not match: the log has entry " + index
-                    + " with term " + logged + ", but " + holder + " reports entry " + last.index()
-                    + " with term " + last.term()
-                    + ". They come from different histories, for example because old files were put back."
+                    + ": the log and the state do not match: entry " + index + " has term " + logged
+                    + " in the log, but term " + applied.term()
+                    + " in the state. They come from different histories, for example because an old WAL was put back."
                     + " Keep both, and put back the WAL and the state that belong together. If those are lost and another"
-                    + " member leads, remove this member and add it again. Otherwise restore a backup");
+                    + " member leads, remove this member, and add it again with a new directory. If no member can lead,"
+                    + " recover the group on a member that has the data. Only if no member has the data, restore a backup");
         }
-    }
-
-    private static long commit(StoredGroup log) throws IOException {
-        return Math.max(log.mark().index(), Math.min(log.hardState().commit(), lastIndex(log)));
     }
 
     private static long term(StoredGroup log, long index) throws IOException {
