@@ -45,8 +45,8 @@ public interface StateMachine<R> {
     boolean isPersistent();
 
     /**
-     * The state in the state machine's own storage; {@link AppliedState#NONE} if it has none. Return the last entry's real term. The
-     * group does not start if the log has another term for that entry.
+     * The state in the state machine's own storage; {@link AppliedState#NONE} if it has none. Return the last entry's real term. With
+     * a wrong term, the group may refuse to start.
      */
     AppliedState recover() throws IOException;
 

@@ -108,8 +108,8 @@ public final class StartChecks {
 
     private static Finding loss(String what) {
         return Finding.warning("data", what,
-                "Check the disk and its mounts, and put any missing files back before the start. Otherwise the member sets"
-                        + " the affected data aside, and waits for the other members to repair it. They must be running, and"
+                "Check the disk and its mounts, and put any missing files back before the start. Otherwise the member gives"
+                        + " up the affected data, perhaps for good, and waits for the other members to repair it. They must be running, and"
                         + " form a quorum without it.");
     }
 

@@ -41,8 +41,9 @@ public final class LogMatching {
                     + " in the log, but term " + applied.term()
                     + " in the state. They come from different histories, for example because an old WAL was put back."
                     + " Keep both, and put back the WAL and the state that belong together. If those are lost and another"
-                    + " member leads, remove this member, and add it again with a new directory. If no member can lead,"
-                    + " recover the group on a member that has the data. Only if no member has the data, restore a backup");
+                    + " member leads, remove this member, and add it again with an empty log and an empty state. If no member"
+                    + " can lead, recover from quorum loss on a member that has the data: see \"Disaster recovery\" in the"
+                    + " manual. Only if no member has the data, restore a backup");
         }
     }
 
