@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member's log and its state disagree about the term of an entry. */
 class OtherHistoryTest {
-    /* The other state ends within the log, or at its last entry. After a snapshot, only the log's mark has that last term. */
+    /* The other state ends within the log, at its last entry, or beyond it. After a snapshot, only the log's mark has that last term. */
     @ParameterizedTest
-    @CsvSource({"1, 1, false", "3, 1, false", "3, 0, true"})
-    void startIsRefusedUntilTheRightStateIsBack(int size, int behind, boolean hasSnapshot)
+    @CsvSource({"1, -1, false", "3, -1, false", "3, 0, true", "3, 5, false", "3, 5, true"})
+    void startIsRefusedUntilTheRightStateIsBack(int size, int ahead, boolean hasSnapshot)
             throws IOException {
         Cluster cluster = inALaterTerm(size);
         if (hasSnapshot) {
@@ -29,7 +29,7 @@ class OtherHistoryTest {
         Journal own = cluster.journal(1).keepState();
         cluster.stop(1);
 
-        assertRefused(cluster, 1, other(own.at().index() - behind).journal(1).keepState());
+        assertRefused(cluster, 1, other(own.at().index() + ahead).journal(1).keepState());
 
         cluster.start(1, GroupStart.NEW, own);
         assertGoesOn(cluster);

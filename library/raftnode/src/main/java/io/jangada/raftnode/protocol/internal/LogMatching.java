@@ -21,25 +21,32 @@ public final class LogMatching {
     }
 
     /**
-     * Throws if {@code log} has a different entry at the index of {@code applied}. The member must not apply that log's later entries to
-     * its state. It must not drop the log for a repair either, because nothing proves which of the two is right. An entry that looks
-     * uncommitted counts too, because the stored commit index may lag.
+     * Throws if {@code log} has a different entry at the index of {@code applied}, or has committed an earlier entry in a later term. The
+     * member must not combine that log with its state. It must not drop the log for a repair either, because nothing proves which of the
+     * two is right. At the state's index, an entry that looks uncommitted counts too, because the stored commit index may lag.
      *
-     * <p>A foreign state passes if it has the same term, or ends before the log's mark or beyond its last entry.
+     * <p>A foreign state passes if it has the same term, ends before the log's mark, or ends beyond the log in a later term.
      *
      * @param applied the state's last entry; with term 0, it tells nothing about the log
      */
     public static void require(StoredGroup log, EntryId applied) throws IOException {
-        long index = applied.index();
-        if (applied.term() == 0 || index < log.mark().index() || index > lastIndex(log)) {
+        long mark = log.mark().index();
+        long last = lastIndex(log);
+        boolean isAhead = applied.index() > last;
+        long index = isAhead
+                ? Math.max(mark, Math.min(log.hardState().commit(), last))
+                : applied.index();
+        if (applied.term() == 0 || index < Math.max(mark, 1)) {
             return;
         }
         long logged = term(log, index);
-        if (logged != applied.term()) {
+        if (isAhead ? logged > applied.term() : logged != applied.term()) {
             throw new IOException("group " + log.group()
-                    + ": the log and the state do not match: entry " + index + " has term " + logged
-                    + " in the log, but term " + applied.term()
-                    + " in the state. They come from different histories, for example because an old WAL was put back."
+                    + ": the log and the state do not match: the log has entry " + index
+                    + " with term " + logged + ", but the state has applied entry "
+                    + applied.index()
+                    + " with term " + applied.term()
+                    + ". They come from different histories, for example because an old WAL was put back."
                     + " Keep both, and put back the WAL and the state that belong together. If those are lost and another"
                     + " member leads, remove this member, and add it again with an empty log and an empty state. If no member"
                     + " can lead, recover from quorum loss on a member that has the data: see \"Disaster recovery\" in the"
