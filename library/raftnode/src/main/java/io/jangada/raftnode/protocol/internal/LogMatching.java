@@ -25,7 +25,8 @@ public final class LogMatching {
      * member must not combine that log with its state. It must not drop the log for a repair either, because nothing proves which of the
      * two is right. At the state's index, an entry that looks uncommitted counts too, because the stored commit index may lag.
      *
-     * <p>A foreign state passes if it has the same term, ends before the log's mark, or ends beyond the log in a later term.
+     * <p>A foreign state passes if it has the same term, ends before the log's mark, or ends beyond the log in at least the term of
+     * the stored commit index. This method does not check snapshot files.
      *
      * @param applied the state's last entry; with term 0, it tells nothing about the log
      */
@@ -49,8 +50,8 @@ public final class LogMatching {
                     + ". They come from different histories, for example because an old WAL was put back."
                     + " Keep both, and put back the WAL and the state that belong together. If those are lost and another"
                     + " member leads, remove this member, and add it again with an empty log and an empty state. If no member"
-                    + " can lead, recover from quorum loss on a member that has the data: see \"Disaster recovery\" in the"
-                    + " manual. Only if no member has the data, restore a backup");
+                    + " can lead, recover from quorum loss on another member that has the data: see \"Disaster recovery\" in the"
+                    + " manual. Only if there is none, restore a backup");
         }
     }
 
