@@ -133,7 +133,7 @@ final class StateRepair {
         return new StartException(MISMATCH + why
                 + ". This member knows no other member that could repair it, so put the missing files back."
                 + " If they are lost and other members accept writes, remove this member and add it again."
-                + " Otherwise recover from quorum loss on another member, or restore a backup");
+                + " Otherwise recover from quorum loss if another member has the data, or restore a backup");
     }
 
     static boolean isAlone(Map<Long, List<String>> peerUrls) {

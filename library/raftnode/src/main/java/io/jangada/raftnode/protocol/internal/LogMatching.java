@@ -25,8 +25,8 @@ public final class LogMatching {
      * member must not combine that log with its state. It must not drop the log for a repair either, because nothing proves which of the
      * two is right. At the state's index, an entry that looks uncommitted counts too, because the stored commit index may lag.
      *
-     * <p>A foreign state passes if it has the same term, ends before the log's mark, or ends beyond the log in at least the term of
-     * the stored commit index. This method does not check snapshot files.
+     * <p>Terms cannot reveal every foreign state. One passes if its term equals the log's, or if it ends before the log's mark. A state
+     * beyond the log also passes, unless its term is below that of the last committed entry. This method does not check snapshot files.
      *
      * @param applied the state's last entry; with term 0, it tells nothing about the log
      */
@@ -51,7 +51,7 @@ public final class LogMatching {
                     + " Keep both, and put back the WAL and the state that belong together. If those are lost and another"
                     + " member leads, remove this member, and add it again with an empty log and an empty state. If no member"
                     + " can lead, recover from quorum loss on another member that has the data: see \"Disaster recovery\" in the"
-                    + " manual. Only if there is none, restore a backup");
+                    + " manual. Only if no other member has the data, restore a backup");
         }
     }
 
