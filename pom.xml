@@ -6,7 +6,7 @@
 
   <groupId>io.jangada</groupId>
   <artifactId>jangada-parent</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.8.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Jangada</name>
   <description>etcd's Raft for the JVM: a library, a server that speaks the etcd v3 API, and a test kit</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.jangada</groupId>
     <artifactId>jangada-parent</artifactId>
-    <version>0.7.0-SNAPSHOT</version>
+    <version>0.8.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>jangada-mvcc</artifactId>

@@ -16,7 +16,7 @@
       <dependency>
         <groupId>io.jangada</groupId>
         <artifactId>jangada-bom</artifactId>
-        <version>0.7.0-SNAPSHOT</version>
+        <version>0.8.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.jangada</groupId>
     <artifactId>jangada-integrations</artifactId>
-    <version>0.7.0-SNAPSHOT</version>
+    <version>0.8.0-SNAPSHOT</version>
   </parent>
   <artifactId>jangada-kotlin</artifactId>
   <name>Jangada kotlin</name>

@@ -229,7 +229,7 @@ spec:
                     app.kubernetes.io/instance: "jangada"
       containers:
         - name: jangada
-          image: "jangada:0.7.0-SNAPSHOT"
+          image: "jangada:0.8.0-SNAPSHOT"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -368,7 +368,7 @@ spec:
             - --peer-url=http://jangada-4.jangada-members.default.svc.cluster.local:2380
             - --peer-url=http://jangada-5.jangada-members.default.svc.cluster.local:2380
             - --peer-url=http://jangada-6.jangada-members.default.svc.cluster.local:2380
-          image: "jangada:0.7.0-SNAPSHOT"
+          image: "jangada:0.8.0-SNAPSHOT"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

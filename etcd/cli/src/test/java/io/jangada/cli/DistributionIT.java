@@ -138,7 +138,7 @@ class DistributionIT {
     @Test
     void archiveContainsTheProgram() throws Exception {
         Program.Result listed = Program.run(Map.of(), List.of("tar", "-tvzf",
-                System.getProperty("jangada.archive", "target/jangada-0.7.0-SNAPSHOT.tar.gz")));
+                System.getProperty("jangada.archive", "target/jangada-0.8.0-SNAPSHOT.tar.gz")));
         assertThat(listed.exitCode()).as(listed.output()).isZero();
         for (String program : List.of("etcd", "etcdctl", "etcdutl", "jangada")) {
             assertThat(listed.output().lines()).anyMatch(line -> line.startsWith("-rwxr-xr-x")

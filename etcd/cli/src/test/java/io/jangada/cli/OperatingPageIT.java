@@ -105,7 +105,7 @@ class OperatingPageIT {
     @Runs(INSTALLING)
     void archiveIsInstalled(TestInfo test) throws IOException {
         Path archive = Path.of(System.getProperty("jangada.archive",
-                "target/jangada-0.7.0-SNAPSHOT.tar.gz")).toAbsolutePath();
+                "target/jangada-0.8.0-SNAPSHOT.tar.gz")).toAbsolutePath();
         String name = String.valueOf(archive.getFileName());
         Machine machine = machine(1).variable("PATH", "/usr/bin:/bin")
                 .variable("JANGADA_PUTS", "1") // One round of the training's load is enough here.

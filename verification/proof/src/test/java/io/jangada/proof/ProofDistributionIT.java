@@ -31,7 +31,7 @@ class ProofDistributionIT {
     @Test
     void theArchiveHoldsTheServerToo() throws Exception {
         Ended listed = run("tar", "-tzf", System.getProperty("jangada.archive",
-                "target/jangada-proof-0.7.0-SNAPSHOT.tar.gz"));
+                "target/jangada-proof-0.8.0-SNAPSHOT.tar.gz"));
         assertThat(listed.code).as(listed.output).isZero();
         assertThat(listed.output).contains("/bin/jangada-proof\n", "/bin/jangada\n",
                 "/lib/jvm.bash", "/lib/jangada-server-", "/lib/native/librocksdbjni-",
