@@ -29,7 +29,6 @@
 
   <!-- Of the modules that are ready, Maven starts the earlier one first. So those that others wait for longest come first. -->
   <modules>
-    <module>config/java17</module>
     <module>library/bom</module>
     <module>library/raft</module>
     <module>verification/harness</module>
@@ -58,8 +57,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- For the libraries, which config/java17 then converts. The programs and their tests set 25. -->
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
     <target.dir>target</target.dir>
     <classes.prefix/>
@@ -68,10 +66,6 @@
     <release.git/>
     <!-- For the modules that are programs or tests, not libraries. -->
     <release.skip>false</release.skip>
-    <!-- For the profile java17, which converts the libraries and what their tests need. -->
-    <java17.skip>${release.skip}</java17.skip>
-    <java17.classes>process-classes</java17.classes>
-    <java17.tests>process-test-classes</java17.tests>
     <jacoco.args/>
     <skipTests>false</skipTests>
     <!-- The programs' archives take half a minute, and only thorough tests use them. -->
@@ -593,64 +587,6 @@
   </build>
 
   <profiles>
-    <!-- Converts the classes to Java 17: config/java17. With -P-java17, they stay as javac wrote them. -->
-    <profile>
-      <id>java17</id>
-      <activation>
-        <file>
-          <exists>src/main</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <dependencies>
-              <dependency>
-                <groupId>io.jangada</groupId>
-                <artifactId>jangada-java17</artifactId>
-                <version>${project.version}</version>
-              </dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <id>java17</id>
-                <phase>${java17.classes}</phase>
-                <goals>
-                  <goal>java</goal>
-                </goals>
-                <configuration>
-                  <skip>${java17.skip}</skip>
-                  <mainClass>io.jangada.java17.Java17</mainClass>
-                  <includePluginDependencies>true</includePluginDependencies>
-                  <classpathScope>compile</classpathScope>
-                  <arguments>
-                    <argument>${project.build.outputDirectory}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-              <execution>
-                <id>java17-tests</id>
-                <phase>${java17.tests}</phase>
-                <goals>
-                  <goal>java</goal>
-                </goals>
-                <configuration>
-                  <skip>${java17.skip}</skip>
-                  <mainClass>io.jangada.java17.Java17</mainClass>
-                  <includePluginDependencies>true</includePluginDependencies>
-                  <classpathScope>test</classpathScope>
-                  <arguments>
-                    <argument>${project.build.testOutputDirectory}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- The static checks, which the gate runs. Error Prone makes compiling four times slower, so other builds leave them out. -->
     <profile>
       <id>lint</id>
@@ -886,13 +822,6 @@
       <id>integrations</id>
       <modules>
         <module>integrations</module>
-      </modules>
-    </profile>
-    <!-- It downloads a second version of each library. -->
-    <profile>
-      <id>oldest</id>
-      <modules>
-        <module>verification/oldest</module>
       </modules>
     </profile>
     <!-- Its browser driver has 200 MB. -->

@@ -12,7 +12,6 @@
   <description>The program as an archive with a runtime, a Debian package, container images and a Helm chart</description>
   <properties>
     <release.skip>true</release.skip>
-    <maven.compiler.release>25</maven.compiler.release>
     <cli.target>${root.dir}/etcd/cli/${target.dir}</cli.target>
     <!-- Of this machine, as Debian names it. -->
     <architecture>${os.arch}</architecture>

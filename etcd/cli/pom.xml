@@ -13,7 +13,6 @@
   <description>The jangada program</description>
   <properties>
     <release.skip>true</release.skip>
-    <maven.compiler.release>25</maven.compiler.release>
     <forkCount>1C</forkCount>
     <!-- The short tests mostly wait for the processes that they start. -->
     <it.forkCount>1.5C</it.forkCount>

@@ -13,7 +13,6 @@
   <description>Works on a running cluster through etcd's client API: the program's client, and the engines of migrate, backup and undo</description>
   <properties>
     <release.skip>true</release.skip>
-    <maven.compiler.release>25</maven.compiler.release>
   </properties>
   <dependencies>
     <dependency>

@@ -13,7 +13,6 @@
   <description>The laws of the house as tests</description>
   <properties>
     <release.skip>true</release.skip>
-    <maven.compiler.release>25</maven.compiler.release>
     <maven.test.skip>${tools.test.skip}</maven.test.skip>
     <forkCount>1C</forkCount>
     <!-- RecoverySpecTest takes longest, and should not begin last. -->

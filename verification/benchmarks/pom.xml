@@ -13,7 +13,6 @@
   <description>JMH benchmarks, and the library beside other ones</description>
   <properties>
     <release.skip>true</release.skip>
-    <maven.compiler.release>25</maven.compiler.release>
     <maven.test.skip>${tools.test.skip}</maven.test.skip>
     <ratis.version>3.3.0</ratis.version>
   </properties>

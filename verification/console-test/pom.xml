@@ -13,7 +13,6 @@
   <description>The web console in a browser</description>
   <properties>
     <release.skip>true</release.skip>
-    <maven.compiler.release>25</maven.compiler.release>
     <!-- Each test has many processes, and two more such modules run beside this one. -->
     <forkCount>1</forkCount>
   </properties>

@@ -13,7 +13,5 @@
   <description>Real processes and a TCP proxy, for tests and benchmarks</description>
   <properties>
     <release.skip>true</release.skip>
-    <!-- The libraries' tests use it. -->
-    <java17.skip>false</java17.skip>
   </properties>
 </project>

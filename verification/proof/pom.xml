@@ -13,7 +13,6 @@
   <description>The jangada-proof program, which tests clusters</description>
   <properties>
     <release.skip>true</release.skip>
-    <maven.compiler.release>25</maven.compiler.release>
     <maven.test.skip>${tools.test.skip}</maven.test.skip>
     <!-- Each test has many processes, and two more such modules run beside this one. -->
     <forkCount>1</forkCount>

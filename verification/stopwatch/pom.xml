@@ -13,8 +13,6 @@
   <description>Records the elapsed time and the CPU time of each test class</description>
   <properties>
     <release.skip>true</release.skip>
-    <!-- The libraries' tests use it. -->
-    <java17.skip>false</java17.skip>
   </properties>
   <dependencies>
     <dependency>
