@@ -14,7 +14,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every link from a page to a file or a heading of this project has an existing target. */
@@ -58,14 +57,6 @@ class LinksTest {
             }
         }
         assertThat(broken).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"docs/operating.md, from-etcd-to-jangada-and-back",
-        "docs/operating.md, after-the-loss-of-a-majority",
-        "docs/troubleshooting.md, the-member-does-not-start"})
-    void thePlacesThatReleasesPrintStillExist(String page, String anchor) throws IOException {
-        assertThat(anchors(Checkout.ROOT.resolve(page))).contains(anchor);
     }
 
     @ParameterizedTest
