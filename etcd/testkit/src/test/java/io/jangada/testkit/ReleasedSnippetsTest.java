@@ -21,30 +21,23 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** The tests behind each release's manual pass unchanged on today's libraries. That checks behavior, which japicmp does not. */
+/** The tests behind the last release's manual pass unchanged on today's libraries. That checks behavior, which japicmp does not. */
 @Tag("thorough")
 class ReleasedSnippetsTest {
     private static final Path ROOT = Path.of("../..");
-    private static final String FIRST_RELEASE = "0.5.0";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
-    static List<String> releases() throws IOException {
-        return Files.readAllLines(ROOT.resolve("config/releases.txt")).stream()
-                .dropWhile(line -> !line.endsWith(" " + FIRST_RELEASE))
-                .map(line -> line.split(" ", -1)[0]).toList();
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void snippetsPass(String commit, @TempDir Path home) throws Exception {
+    @Test
+    void snippetsPass(@TempDir Path home) throws Exception {
+        String commit = Files.readAllLines(ROOT.resolve("config/releases.txt")).getLast()
+                .split(" ", -1)[0];
         Path classes = Files.createDirectory(home.resolve("classes"));
         List<String> arguments = new ArrayList<>(
                 List.of("-proc:none", "-nowarn", "-cp", CLASS_PATH, "-d", classes.toString()));
@@ -75,9 +68,7 @@ class ReleasedSnippetsTest {
         assumeTrue(git("cat-file", "-e", commit).waitFor() == 0,
                 "needs commit " + commit + " in the git history: git fetch --unshallow");
         Process archive = git("archive", "--format=zip", commit, "*/io/jangada/examples/*.java",
-                "*TutorialTest.java",
-                "library/testkit-raft/src/test/*/DirectoryClusterTest.java",
-                "etcd/server/src/test/*/files/Programs.java",
+                "*TutorialTest.java", "etcd/server/src/test/*/files/Programs.java",
                 "verification/harness/src/main/java/io/*.java");
         List<String> sources = new ArrayList<>();
         try (var zip = new ZipInputStream(

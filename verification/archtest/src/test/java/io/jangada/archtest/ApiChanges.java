@@ -9,50 +9,63 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.CtMember;
 
-/** The changes between two versions that can break a program. */
+/** Finds the changes to a released API that can break a program. */
 final class ApiChanges {
-    private final Jars released;
-    private final Jars present;
-    private final Map<String, Class<?>> releasedApi;
-    private final Map<String, Class<?>> presentApi;
+    /** A type of Jangada in a descriptor, unless protobuf has generated it. */
+    private static final Pattern OWN_TYPE = Pattern.compile("L(io/jangada/(?!api/)[\\w/$]+);");
 
-    ApiChanges(Jars released, Jars present) throws IOException {
-        this.released = released;
-        releasedApi = released.api();
-        this.present = present.withAnyOf(releasedApi.keySet());
-        presentApi = this.present.api();
+    private final Map<String, Class<?>> api = new TreeMap<>();
+
+    /**
+     * One such change.
+     *
+     * @param name how a program names what has changed: {@code Type}, {@code Type.member} or {@code new Type}
+     */
+    record Break(String name, String change) {
+        private static final Pattern BREAKING = Pattern.compile("(?ms)^### Breaking.*?(?=^#{2,3} |\\z)");
+
+        /** Whether a section "Breaking" of {@code changelog} has the name in a code span. Parameters may follow the name. */
+        boolean isAnnouncedIn(String changelog) {
+            return BREAKING.matcher(changelog).results()
+                    .anyMatch(section -> section.group().contains("`" + name + "`")
+                            || section.group().contains("`" + name + "("));
+        }
     }
 
-    /** The number of released types that this compares. */
-    int typeCount() {
-        return releasedApi.size();
+    /** Compares the released types in {@code api}, with each member whose signature has no other type of Jangada. */
+    ApiChanges(Set<Class<?>> api) {
+        api.forEach(type -> this.api.put(type.getName(), type));
     }
 
-    /** The top-level types that programs can see now, and could not see in the release. */
-    List<Class<?>> addedTypes() {
-        return presentApi.values().stream().filter(type -> type.getDeclaringClass() == null
-                && !releasedApi.containsKey(type.getName())).toList();
-    }
-
-    /** Describes each type and member that is gone, or has changed so that a program no longer compiles or links. */
-    List<String> breaks() {
-        List<String> breaks = new ArrayList<>();
-        releasedApi.keySet().stream().filter(name -> !presentApi.containsKey(name))
-                .forEach(name -> breaks.add(name + ": gone, or no longer exported"));
+    /** The changes after which a program for {@code released} no longer compiles or links with {@code present}. */
+    List<Break> between(Jars released, Jars present) throws IOException {
+        Jars libraries = present.withAnyOf(api.keySet());
+        Map<String, Class<?>> types = libraries.visibleTypes(libraries.packages());
+        List<Break> breaks = new ArrayList<>();
+        api.forEach((name, was) -> {
+            Class<?> is = types.get(name);
+            breaks.addAll(is == null
+                    ? List.of(new Break(shortName(name), "gone, or no longer exported"))
+                    : reshapings(was, is));
+        });
         var options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
-        new JarArchiveComparator(options).compare(archives(released), archives(present)).stream()
-                .filter(type -> releasedApi.containsKey(type.getFullyQualifiedName()))
-                .flatMap(ApiChanges::breaks).forEach(breaks::add);
+        new JarArchiveComparator(options).compare(archives(released), archives(libraries)).stream()
+                .filter(type -> api.containsKey(type.getFullyQualifiedName())
+                        && types.containsKey(type.getFullyQualifiedName()))
+                .flatMap(this::breaks).forEach(breaks::add);
         return breaks;
     }
 
@@ -60,64 +73,68 @@ final class ApiChanges {
         return jars.files().stream().map(jar -> new JApiCmpArchive(jar.toFile(), "0")).toList();
     }
 
-    private static Stream<String> breaks(JApiClass type) {
-        String name = type.getFullyQualifiedName();
+    private Stream<Break> breaks(JApiClass type) {
+        String name = shortName(type.getFullyQualifiedName());
         return Stream.of(breaks(type, name), breaks(type.getSuperclass(), name),
                 type.getInterfaces().stream().flatMap(one -> breaks(one, name)),
-                type.getConstructors().stream()
-                        .flatMap(one -> breaks(one, one.getOldConstructor())),
-                type.getMethods().stream().flatMap(one -> breaks(one, one.getOldMethod())),
-                type.getFields().stream().flatMap(one -> breaks(one, one.getOldFieldOptional())))
+                type.getConstructors().stream().filter(one -> isCompared(one.getOldConstructor()))
+                        .flatMap(one -> breaks(one, "new " + name)),
+                type.getMethods().stream().filter(one -> isCompared(one.getOldMethod()))
+                        .flatMap(one -> breaks(one, name + "." + one.getName())),
+                type.getFields().stream().filter(one -> isCompared(one.getOldFieldOptional()))
+                        .flatMap(one -> breaks(one, name + "." + one.getName())))
                 .flatMap(some -> some);
     }
 
-    /** A new member can break programs too, such as a method that they must implement. */
-    private static Stream<String> breaks(JApiCompatibility member,
-            Optional<? extends CtMember> old) {
-        if (old.isEmpty()) {
-            return breaks(member, member.toString());
-        }
-        CtMember was = old.get();
-        return Jars.isVisible(was.getModifiers())
-                ? breaks(member, was.getDeclaringClass().getName() + " " + was.getName()
-                        + was.getSignature())
-                : Stream.empty();
+    /* A new member can break programs too, such as a method that they must implement. */
+    private boolean isCompared(Optional<? extends CtMember> released) {
+        return released.map(member -> Jars.isVisible(member.getModifiers())
+                && OWN_TYPE.matcher(member.getSignature()).results()
+                        .allMatch(type -> api.containsKey(type.group(1).replace('/', '.'))))
+                .orElse(true);
     }
 
-    private static Stream<String> breaks(JApiCompatibility part, String name) {
+    private static Stream<Break> breaks(JApiCompatibility part, String name) {
         return part.getCompatibilityChanges().stream()
                 .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
-                .map(change -> name + ": " + change.getType());
+                .map(change -> new Break(name, change.getType().name()));
     }
 
-    /**
-     * Describes, by name, each type with other enum constants, record components or permitted subtypes. One more of these breaks a
-     * {@code switch} without {@code default}, or a record pattern. japicmp calls such a change compatible.
+    /*
+     * One more enum constant, record component or permitted subtype breaks a switch without default, or a record pattern. japicmp calls
+     * such a change compatible.
      */
-    Map<String, String> reshapedTypes() {
-        Map<String, String> changes = new TreeMap<>();
-        releasedApi.forEach((name, was) -> {
-            Class<?> is = presentApi.get(name);
-            if (is != null && !shape(was).equals(shape(is))) {
-                changes.put(name, "was " + shape(was) + ", and is " + shape(is));
-            }
-        });
-        return changes;
+    private static List<Break> reshapings(Class<?> was, Class<?> is) {
+        List<String> before = shape(was);
+        List<String> after = shape(is);
+        if (before.equals(after)) {
+            return List.of();
+        }
+        String name = shortName(was.getName());
+        String change = "had " + before + ", and has " + after;
+        List<Break> parts = Stream.concat(before.stream(), after.stream())
+                .filter(part -> !before.contains(part) || !after.contains(part))
+                .map(part -> new Break(name + "." + part, change)).toList();
+        return parts.isEmpty() ? List.of(new Break(name, change)) : parts;
     }
 
     /* Programs see the order of constants and components, but not the order of subtypes. */
-    private static String shape(Class<?> type) {
+    private static List<String> shape(Class<?> type) {
         if (type.isEnum()) { // getEnumConstants would run code of the enum.
-            return "an enum of " + Arrays.stream(type.getDeclaredFields())
-                    .filter(Field::isEnumConstant).map(Field::getName).toList();
+            return Arrays.stream(type.getDeclaredFields()).filter(Field::isEnumConstant)
+                    .map(Field::getName).toList();
         }
         if (type.isRecord()) {
-            return "a record of " + Arrays.stream(type.getRecordComponents())
-                    .map(one -> one.getType().getSimpleName() + " " + one.getName()).toList();
+            return Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName)
+                    .toList();
         }
         return type.isSealed()
-                ? "sealed to " + Arrays.stream(type.getPermittedSubclasses()).map(Class::getName)
-                        .sorted().toList()
-                : "an ordinary type";
+                ? Arrays.stream(type.getPermittedSubclasses()).map(Class::getSimpleName).sorted()
+                        .toList()
+                : List.of();
+    }
+
+    private static String shortName(String className) {
+        return className.replaceFirst(".*\\.", "").replace('$', '.');
     }
 }

@@ -3,12 +3,14 @@ package io.jangada.archtest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.archtest.ApiChanges.Break;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApiChangesTest {
     private static final Map<String, String> RELEASED = Map.of(
             "module-info.java",
-            "module lib { exports lib; exports lib.old; exports lib.internal; }",
+            "module lib { exports lib; exports lib.old; exports io.jangada.other; }",
             "lib/Api.java", """
                     package lib;
                     public class Api {
@@ -30,12 +32,15 @@ class ApiChangesTest {
                         public interface Opened {}
                         public interface Callback {}
                         enum Hidden { A }
+                        public Api() {}
+                        public Api(int gone) {}
                         public void gone() {}
+                        public void wire(io.jangada.other.Wiring wiring) {}
                     }""",
             "lib/old/Old.java", "package lib.old; public class Old {}",
-            "lib/internal/Wiring.java", "package lib.internal; public enum Wiring { A, B }");
+            "io/jangada/other/Wiring.java", "package io.jangada.other; public enum Wiring { A, B }");
     private static final Map<String, String> PRESENT = Map.of(
-            "module-info.java", "module lib { exports lib; exports lib.internal; }",
+            "module-info.java", "module lib { exports lib; exports io.jangada.other; }",
             "lib/Api.java", """
                     package lib;
                     public class Api {
@@ -52,25 +57,38 @@ class ApiChangesTest {
                         public void added() {}
                     }""",
             "lib/old/Old.java", "package lib.old; public class Old {}",
-            "lib/internal/Wiring.java", "package lib.internal; public enum Wiring { C }");
+            "io/jangada/other/Wiring.java", "package io.jangada.other; public enum Wiring { C }");
 
     @Test
     void findsWhatBreaksAProgramAndNothingElse(@TempDir Path directory) throws IOException {
-        ApiChanges changes = new ApiChanges(compile(RELEASED, directory.resolve("released")),
-                compile(PRESENT, directory.resolve("present")));
+        Jars released = compile(RELEASED, directory.resolve("released"));
+        var changes = new ApiChanges(
+                Set.copyOf(released.visibleTypes(List.of("lib", "lib.old")).values()));
 
-        assertThat(changes.reshapedTypes()).containsOnlyKeys("lib.Api$Longer", "lib.Api$Swapped",
-                "lib.Api$Wider", "lib.Api$Choice", "lib.Api$Opened");
-        assertThat(changes.breaks()).satisfiesExactlyInAnyOrder(
-                line -> assertThat(line).isEqualTo("lib.old.Old: gone, or no longer exported"),
-                line -> assertThat(line).isEqualTo("lib.Api gone()V: METHOD_REMOVED"),
-                line -> assertThat(line).contains("Callback.added", "METHOD_ADDED_TO_INTERFACE"));
+        assertThat(changes.between(released, compile(PRESENT, directory.resolve("present"))))
+                .extracting(Break::name).containsExactlyInAnyOrder("Api.Longer.B", "Api.Swapped",
+                        "Api.Wider.b", "Api.Choice.B", "Api.Opened.A", "Api.Callback.added",
+                        "new Api", "Api.gone", "Old");
+    }
+
+    @Test
+    void onlyItsOwnNameUnderBreakingAnnouncesABreak() {
+        String changelog = """
+                ### Breaking
+                - `Api.gone(int)`, `new Api` and `Api.goneToo` are gone.
+                ### Fixes
+                - `Api.fixed` is faster.
+                """;
+
+        assertThat(List.of("Api", "Api.gone", "new Api", "Api.goneToo", "Api.go", "Api.fixed"))
+                .filteredOn(name -> new Break(name, "gone").isAnnouncedIn(changelog))
+                .containsExactly("Api.gone", "new Api", "Api.goneToo");
     }
 
     private static Jars compile(Map<String, String> sources, Path folder) throws IOException {
         Path classes = folder.resolve("classes");
         List<String> arguments = new ArrayList<>(
-                List.of("-proc:none", "--release", "21", "-d", classes.toString()));
+                List.of("-proc:none", "-d", classes.toString()));
         for (Map.Entry<String, String> source : sources.entrySet()) {
             Path file = folder.resolve(source.getKey());
             Files.createDirectories(file.getParent());

@@ -6,20 +6,18 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The packages that docs/reference/java-api.md lists. */
+/** The packages that docs/reference/java-api.md lists. Only these may contain API. */
 final class ApiPage {
     private static final Pattern PACKAGE = Pattern.compile("`(io\\.jangada[a-z.]+)`");
 
     private ApiPage() {}
 
-    /** The packages that programs may use. */
-    static List<String> api() throws IOException {
-        return table("The API");
+    static List<String> libraries() throws IOException {
+        return table("Libraries");
     }
 
-    /** The packages of wiring that a release has made public. */
-    static List<String> releasedWiring() throws IOException {
-        return table("Wiring that was released");
+    static List<String> integrations() throws IOException {
+        return table("Integrations");
     }
 
     private static List<String> table(String heading) throws IOException {

@@ -119,7 +119,7 @@ final class ExportedSignatures {
     }
 
     /** The classes that a type is made of; the bounds of type variables are left out. */
-    private static List<Class<?>> parts(@Nullable Type type) {
+    static List<Class<?>> parts(@Nullable Type type) {
         List<Class<?>> parts = new ArrayList<>();
         switch (type) {
             case null -> {

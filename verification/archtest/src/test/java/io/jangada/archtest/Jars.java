@@ -24,16 +24,8 @@ import java.util.jar.JarFile;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
-/**
- * The libraries of one version of Jangada, and the types that they offer to programs.
- *
- * @param unexported packages that programs cannot use, although the jars have no descriptor that says so
- */
-record Jars(List<Path> files, Set<String> unexported) {
-
-    Jars(List<Path> files) {
-        this(files, Set.of());
-    }
+/** The libraries of one version of Jangada, and the types that they offer to programs. */
+record Jars(List<Path> files) {
 
     /** The jars in {@code folder}. */
     static Jars in(Path folder) throws IOException {
@@ -72,18 +64,14 @@ record Jars(List<Path> files, Set<String> unexported) {
                 chosen.add(file);
             }
         }
-        return new Jars(chosen, unexported);
+        return new Jars(chosen);
     }
 
-    /**
-     * The types that programs may use, by name. They are public or protected, and their module exports their package to all. A jar that is
-     * no module offers all packages but those named {@code internal}.
-     */
-    Map<String, Class<?>> api() throws IOException {
+    /** The public and protected types of {@code packages}, by name. */
+    Map<String, Class<?>> visibleTypes(List<String> packages) throws IOException {
         Map<String, Class<?>> types = new TreeMap<>();
         ClassLoader loader = new Loader(files); // Stays open: reflection loads more classes later.
         for (Path file : files) {
-            Set<String> packages = packages(file);
             classNames(file).stream()
                     .filter(name -> packages.contains(name.replaceFirst("\\.[^.]*$", "")))
                     .map(name -> load(name, loader)).filter(Jars::isVisible)
@@ -103,18 +91,17 @@ record Jars(List<Path> files, Set<String> unexported) {
         return (packageName + ".").contains(".internal.");
     }
 
-    /** The packages that programs can see. */
+    /** The packages that their module exports to all. A jar that is no module offers all packages but those named {@code internal}. */
     List<String> packages() {
         return files.stream().flatMap(jar -> packages(jar).stream()).toList();
     }
 
-    private Set<String> packages(Path jar) {
+    private static Set<String> packages(Path jar) {
         ModuleDescriptor module = ModuleFinder.of(jar).findAll().iterator().next().descriptor();
         Set<String> packages = new TreeSet<>(module.isAutomatic() ? module.packages() : Set.of());
         module.exports().stream().filter(export -> !export.isQualified())
                 .forEach(export -> packages.add(export.source()));
         packages.removeIf(Jars::isInternal);
-        packages.removeAll(unexported);
         return packages;
     }
 

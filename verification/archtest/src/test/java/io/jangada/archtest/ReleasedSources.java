@@ -23,9 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -36,47 +34,49 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * The libraries of a released commit, read from the git history.
+ * The libraries and the manual of a released commit, read from the git history.
  *
  * <p>An API consists of declarations, so this class compiles the sources without the bodies of their methods. That takes seconds, where the
  * release's own build takes minutes. It also works with today's dependencies.
  */
 final class ReleasedSources {
-    /** The programs are no libraries, and the dependencies of the integrations are not on this test's class path. */
-    private static final Pattern LIBRARY_SOURCE = Pattern.compile(
-            "(?!integrations/|examples/|(\\w+/)?(remote|cli|proof|conformance|harness|stopwatch|benchmarks)/).*/src/main/java/.*\\.java");
-    private static final Pattern EXPORT_TO_ALL = Pattern.compile("(?m)^\\s*exports ([\\w.]+);");
-    private static final String DESCRIPTOR = "module-info.java";
+    /** The modules with API, and those that they need. The dependencies of the integrations are not on this test's class path. */
+    private static final Pattern LIBRARY_SOURCE = Pattern
+            .compile("(library/[\\w-]+|etcd/(etcd-api|mvcc|mvcc-rocksdb|bbolt|server|testkit)"
+                    + "|verification/checker)/src/main/java/io/.*\\.java");
 
     /** The text of each file, by its path in the commit. */
     private final Map<String, String> texts = new TreeMap<>();
 
     private ReleasedSources() {}
 
-    /** Builds the API of {@code commit} in {@code directory}. Skips the test if the clone lacks the commit. */
-    static Jars build(String commit, Path directory) throws IOException, InterruptedException {
-        var sources = new ReleasedSources();
-        sources.read(commit);
-        Path classes = Files.createDirectories(directory.resolve("classes"));
-        sources.compile(classes);
-        return new Jars(List.of(Jars.pack(classes, directory.resolve("release.jar"))),
-                sources.unexportedPackages());
-    }
-
-    private void read(String commit) throws IOException, InterruptedException {
+    /** Skips the test if the clone lacks the commit. */
+    static ReleasedSources read(String commit) throws IOException, InterruptedException {
         assumeTrue(git("cat-file", "-e", commit).waitFor() == 0,
                 "needs commit " + commit + " in the git history: git fetch --unshallow");
-        Process archive = git("archive", "--format=zip", "-0", commit, "*/src/main/java/*");
+        Process archive = git("archive", "--format=zip", "-0", commit, "*/src/main/java/*",
+                "examples/*.java", "*.md");
         byte[] bytes = archive.getInputStream().readAllBytes();
         assertThat(archive.waitFor()).as("exit code of git archive").isZero();
+        var sources = new ReleasedSources();
         try (var zip = new ZipInputStream(new ByteArrayInputStream(bytes))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                if (LIBRARY_SOURCE.matcher(entry.getName()).matches()) {
-                    texts.put(entry.getName(),
-                            new String(zip.readAllBytes(), StandardCharsets.UTF_8));
-                }
+                sources.texts.put(entry.getName(),
+                        new String(zip.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
+        return sources;
+    }
+
+    Manual manual() {
+        return new Manual(texts);
+    }
+
+    /** Builds the declarations of all libraries into one jar in {@code directory}. */
+    Jars build(Path directory) throws IOException {
+        Path classes = Files.createDirectories(directory.resolve("classes"));
+        compile(classes);
+        return new Jars(List.of(Jars.pack(classes, directory.resolve("release.jar"))));
     }
 
     private static Process git(String... arguments) {
@@ -89,28 +89,13 @@ final class ReleasedSources {
         }
     }
 
-    /** All libraries go into one jar without a descriptor, so their exports come from the sources. */
-    private Set<String> unexportedPackages() {
-        Set<String> packages = new TreeSet<>();
-        texts.forEach((path, text) -> {
-            if (path.endsWith(DESCRIPTOR)) {
-                String root = path.replace(DESCRIPTOR, "");
-                texts.keySet().stream().filter(file -> file.startsWith(root + "io/"))
-                        .map(file -> file.substring(root.length(), file.lastIndexOf('/')))
-                        .forEach(folder -> packages.add(folder.replace('/', '.')));
-                EXPORT_TO_ALL.matcher(text).results()
-                        .forEach(export -> packages.remove(export.group(1)));
-            }
-        });
-        return packages;
-    }
-
     private void compile(Path classes) throws IOException {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
         var messages = new StringWriter();
         List<String> options = List.of("-proc:none", "-nowarn", "-d", classes.toString());
         var parser = (JavacTask) javac.getTask(messages, null, null, options, null,
-                texts.entrySet().stream().filter(file -> !file.getKey().endsWith(DESCRIPTOR))
+                texts.entrySet().stream()
+                        .filter(file -> LIBRARY_SOURCE.matcher(file.getKey()).matches())
                         .map(file -> source(URI.create("git:/" + file.getKey()), file.getValue()))
                         .toList());
         List<JavaFileObject> declarations = new ArrayList<>();
