@@ -16,9 +16,6 @@ module io.jangada.raft {
     exports io.jangada.raft.storage;
     exports io.jangada.raft.tracker;
 
-    // Not API. The server may be on the class path, which a qualified export cannot name.
-    exports io.jangada.raft.internal;
-
     // The lists in which entries travel.
     exports io.jangada.raft.model.internal to io.jangada.raftnode;
 

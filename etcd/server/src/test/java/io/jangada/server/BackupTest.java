@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -153,8 +152,8 @@ class BackupTest {
             assertThat(part.getRemainingBytes()).isEqualTo(left);
             assertThat(part.getVersion()).isEqualTo("3.7.0");
         }
-        assertThat(lastOf(parts).getRemainingBytes()).isZero();
-        assertThat(lastOf(parts).getBlob().size()).isEqualTo(32);
+        assertThat(parts.getLast().getRemainingBytes()).isZero();
+        assertThat(parts.getLast().getBlob().size()).isEqualTo(32);
         assertThat(parts).hasSizeGreaterThan(10);
     }
 

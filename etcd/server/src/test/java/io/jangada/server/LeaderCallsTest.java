@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -121,7 +120,7 @@ class LeaderCallsTest {
             List<SnapshotResponse> parts = new ArrayList<>();
             MaintenanceGrpc.newBlockingStub(members.channel(2))
                     .snapshot(SnapshotRequest.getDefaultInstance()).forEachRemaining(parts::add);
-            assertThat(lastOf(parts).getRemainingBytes()).isZero();
+            assertThat(parts.getLast().getRemainingBytes()).isZero();
         }
     }
 

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,7 +100,7 @@ class LongRangeTest {
             page = kv.range(next);
             all.addAll(page.getKvsList());
             next = next.toBuilder()
-                    .setKey(lastOf(all).getKey().concat(ByteString.copyFrom(new byte[1])))
+                    .setKey(all.getLast().getKey().concat(ByteString.copyFrom(new byte[1])))
                     .build();
         } while (page.getMore());
         return all;
@@ -217,7 +215,7 @@ class LongRangeTest {
     @Tag("thorough")
     @Test
     void sortedAndFilteredLongRangesAreCompleteAlsoAsJson() throws Exception {
-        assertAll(ALL.toBuilder().setSortOrder(SortOrder.DESCEND), backwards(expected));
+        assertAll(ALL.toBuilder().setSortOrder(SortOrder.DESCEND), expected.reversed());
         assertAll(ALL.toBuilder().setSortOrder(SortOrder.DESCEND).setSortTarget(SortTarget.MOD)
                 .setLimit(KEYS - 1),
                 expected.stream()
@@ -259,7 +257,7 @@ class LongRangeTest {
     @Test
     void sortedRangeWithALowLimitHoldsOnlyThoseKeys() throws Exception {
         RangeRequest few = ALL.toBuilder().setLimit(10).setSortOrder(SortOrder.DESCEND).build();
-        assertFirst(few, backwards(expected));
+        assertFirst(few, expected.reversed());
         assertFirst(few.toBuilder().setSortTarget(SortTarget.MOD).build(), expected.stream()
                 .sorted(Comparator.comparingLong(KeyValue::getModRevision).reversed()).toList());
         assertFirst(few.toBuilder().setSortTarget(SortTarget.VERSION).build(), expected.stream()
@@ -301,7 +299,7 @@ class LongRangeTest {
         assertThat(answer.getResponses(0).getResponseRange().getCount()).isEqualTo(KEYS);
         TxnResponse nested = answer.getResponses(1).getResponseTxn();
         assertThat(nested.getResponses(0).getResponseRange().getKvsList())
-                .isEqualTo(backwards(expected).subList(0, 2));
+                .isEqualTo(expected.reversed().subList(0, 2));
         assertThat(nested.getResponses(1)).isEqualTo(answer.getResponses(2));
         assertThat(nested.getResponses(2)).isEqualTo(answer.getResponses(0));
         assertThat(answer.getResponses(2).getResponseRange().getKvsList()).isEqualTo(expected);
@@ -328,7 +326,7 @@ class LongRangeTest {
         assertThat(answer.getDeleted()).isEqualTo(put.size());
         assertThat(answer.getPrevKvsList()).isEqualTo(put);
         assertThat(answer.getHeader().getRevision())
-                .isGreaterThan(lastOf(put).getModRevision());
+                .isGreaterThan(put.getLast().getModRevision());
         assertThat(kv.deleteRange(delete).getDeleted()).isZero();
     }
 

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static io.jangada.server.ReleasedGroupWriter.CLUSTER_ID;
 import static io.jangada.server.ReleasedGroupWriter.SESSIONS;
 import static io.jangada.server.ReleasedGroupWriter.callInNewSession;
@@ -45,7 +44,7 @@ final class ReleasedDirectoryWriter {
             }
             node.takeSnapshot().get();
             node.export(directory.resolve("export")).get();
-            lastCalls.add(callInNewSession(node, lastOf(SESSIONS)));
+            lastCalls.add(callInNewSession(node, SESSIONS.getLast()));
             Files.write(directory.resolve("last-calls"), lastCalls);
         }
     }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static io.jangada.server.ReleasedDirectoryWriter.SAVED_SESSIONS;
 import static io.jangada.server.ReleasedGroupWriter.CLUSTER_ID;
 import static io.jangada.server.ReleasedGroupWriter.SESSIONS;
@@ -50,7 +49,7 @@ class ReleasedGroupTest {
         }
 
         assertThat(text.loaded()).as("the snapshot").startsWith(SESSIONS.get(0))
-                .doesNotContain(lastOf(SESSIONS));
+                .doesNotContain(SESSIONS.getLast());
     }
 
     @ParameterizedTest

@@ -9,7 +9,6 @@ import io.jangada.network.PeerStats;
 import io.jangada.network.SnapshotOffer;
 import io.jangada.network.SnapshotSink;
 import io.jangada.network.SnapshotSource;
-import io.jangada.network.internal.Daemons;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import java.io.IOException;
@@ -63,10 +62,10 @@ record CuttableNetwork(Network network, long self, Links links,
     public void sendSnapshot(long group, Message.InstallSnapshot message, SnapshotSource source,
             Consumer<Boolean> delivered) {
         if (!isOpen(message.to())) {
-            Daemons.named("testkit-snapshot").newThread(() -> {
+            Thread.ofPlatform().daemon().name("testkit-snapshot").start(() -> {
                 source.close();
                 delivered.accept(false);
-            }).start();
+            });
         } else {
             network.sendSnapshot(group, message, source, delivered);
         }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.testkit;
 
-import static io.jangada.wal.internal.Futures.failureOf;
-
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.jangada.raftnode.RaftStatus;
@@ -208,12 +206,12 @@ public final class EtcdCluster implements AutoCloseable {
                 .toList();
         starts.forEach(start -> start.exceptionally(ignored -> null).join());
         for (CompletableFuture<Void> start : starts) {
-            switch (failureOf(start)) {
-                case null -> {
+            if (start.isCompletedExceptionally()) {
+                switch (start.exceptionNow()) {
+                    case StartException refused -> throw refused;
+                    case RuntimeException mistake -> throw mistake;
+                    case Throwable other -> throw new IllegalStateException(other);
                 }
-                case StartException refused -> throw refused;
-                case RuntimeException mistake -> throw mistake;
-                case Throwable other -> throw new IllegalStateException(other);
             }
         }
     }

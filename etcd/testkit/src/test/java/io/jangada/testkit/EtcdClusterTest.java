@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.testkit;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -53,13 +52,13 @@ class EtcdClusterTest {
     class Within {
         @Test
         void aNestedClassHasTheClusterOfTheOuterOne() {
-            assertThat(ETCD.cluster()).isSameAs(lastOf(OUTER));
+            assertThat(ETCD.cluster()).isSameAs(OUTER.getLast());
         }
     }
 
     @AfterAll
     static void stillThere() {
-        assertThat(ETCD.cluster()).as("after the nested class").isSameAs(lastOf(OUTER));
+        assertThat(ETCD.cluster()).as("after the nested class").isSameAs(OUTER.getLast());
     }
 
     private final List<ManagedChannel> channels = new ArrayList<>();

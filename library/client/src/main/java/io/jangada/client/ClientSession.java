@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
-import static io.jangada.raft.internal.Sequences.removeFirst;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.client.internal.Operation;
@@ -62,7 +61,7 @@ final class ClientSession {
         }
         isAdvancing = true;
         while (current != null && current.hasRoom() && !waiting.isEmpty()) {
-            removeFirst(waiting).send(current);
+            waiting.removeFirst().send(current);
         }
         isAdvancing = false;
         if (waiting.isEmpty() && opening != null) {
@@ -86,7 +85,7 @@ final class ClientSession {
         public void ended(CallResult refusal) {
             opening = null;
             while (!waiting.isEmpty()) {
-                removeFirst(waiting).caller.accept(refusal);
+                waiting.removeFirst().caller.accept(refusal);
             }
         }
     }

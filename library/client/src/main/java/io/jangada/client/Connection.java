@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
-import static io.jangada.raft.internal.Sequences.removeFirst;
-import static io.jangada.raft.internal.Sequences.removeFirstEntry;
-
 import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.Frames;
@@ -69,7 +66,7 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
     private void drain() {
         while (!hasEnded && welcome != null && channel != null && channel.isWritable()
                 && !unsent.isEmpty()) {
-            Attempt attempt = removeFirst(unsent);
+            Attempt attempt = unsent.removeFirst();
             if (attempt.bodyBytes() > welcome.messageBytesMax()) {
                 attempt.fail(Failure.INVALID, "the request has " + attempt.bodyBytes()
                         + " bytes, but the host's messageBytesMax is " + welcome.messageBytesMax()
@@ -196,10 +193,10 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
         }
         hasEnded = true;
         while (!sent.isEmpty()) {
-            removeFirstEntry(sent).getValue().fail(Failure.UNKNOWN, reason);
+            sent.pollFirstEntry().getValue().fail(Failure.UNKNOWN, reason);
         }
         while (!unsent.isEmpty()) {
-            removeFirst(unsent).fail(failure, reason);
+            unsent.removeFirst().fail(failure, reason);
         }
         host.disconnected(new Outcome.Failed(failure, reason));
         if (channel != null) {

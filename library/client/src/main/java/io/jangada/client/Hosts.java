@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-
 import io.jangada.client.internal.HostAddress;
 import io.jangada.client.internal.Placement;
 import io.jangada.network.HostPort;
@@ -87,7 +85,7 @@ final class Hosts {
     }
 
     private void forgetOne() {
-        backwards(all()).stream()
+        all().reversed().stream()
                 .filter(host -> !host.hasConnection() && !isSeed(host))
                 .findFirst().ifPresent(host -> {
                     byAddress.remove(host.address());

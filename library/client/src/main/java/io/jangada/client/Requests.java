@@ -1,11 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-import static io.jangada.raft.internal.Sequences.removeFirstEntry;
 import static java.util.Objects.requireNonNull;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
@@ -57,7 +56,7 @@ final class Requests {
             return new RemoteGroup(dialer, route, new ClientSession(dialer, route));
         });
         if (groups.size() > GROUPS_MAX) {
-            removeFirstEntry(groups);
+            groups.pollFirstEntry();
         }
         return group;
     }
@@ -71,7 +70,7 @@ final class Requests {
     /** Ends the newest requests first: the end of an older call would let a waiting one begin. */
     void close() {
         isClosed = true;
-        for (long id : backwards(open.keySet())) {
+        for (long id : List.copyOf(open.keySet()).reversed()) {
             Timed timed = open.get(id);
             if (timed != null) { // One request may end another.
                 timed.request().giveUp(CLOSED);

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.client.internal.AdminAnswers;
 import io.jangada.client.internal.AdminCall;
 import io.jangada.client.internal.Failure;
@@ -136,8 +134,8 @@ final class Surveyor {
                 view -> rosters.put(view, page.rosters().getOrDefault(view.group(), List.of())));
         named.addAll(page.hosts());
         if (page.groups().size() == AdminAnswers.PAGE_GROUPS_MAX
-                && lastOf(page.groups()).group() < Long.MAX_VALUE) {
-            ask(question.address(), lastOf(page.groups()).group() + 1);
+                && page.groups().getLast().group() < Long.MAX_VALUE) {
+            ask(question.address(), page.groups().getLast().group() + 1);
         }
     }
 }

@@ -2,7 +2,6 @@
 package io.jangada.client;
 
 import static io.jangada.client.TestHosts.ADD;
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -64,8 +63,8 @@ class AdminTest {
         assertThat(admin.show(1).leader(1).orElseThrow().status().memberId()).isEqualTo(3);
         assertThat(admin.move(1, 3, join(4)).voters()).containsExactly(1L, 2L, 4L);
         assertThat(admin.compare(1).checksums()).containsOnlyKeys(1L, 2L, 4L);
-        lastOf(groups).node()
-                .read(Consistency.LINEARIZABLE, () -> lastOf(groups).counter().apply(ADD)).join();
+        groups.getLast().node()
+                .read(Consistency.LINEARIZABLE, () -> groups.getLast().counter().apply(ADD)).join();
         assertThat(admin.compare(1).differing()).containsExactly(2L);
         assertThat(admin.takeSnapshot(1, 4).confState().voters()).contains(4L);
         assertThat(admin.export(1, 4, "backup").last().index()).isPositive();

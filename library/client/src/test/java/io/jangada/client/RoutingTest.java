@@ -5,7 +5,6 @@ import static io.jangada.client.TestHosts.ADD;
 import static io.jangada.client.TestHosts.LONG;
 import static io.jangada.client.TestHosts.applied;
 import static io.jangada.client.TestHosts.count;
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.HostPort;
@@ -56,7 +55,7 @@ class RoutingTest {
 
         hosts.get(3).relay().loseAnswers();
         var calls = IntStream.range(0, 200).mapToObj(ignored -> client.call(1, ADD)).toList();
-        lastOf(groups).counter().reaching(4).join();
+        groups.getLast().counter().reaching(4).join();
         hosts.get(3).kill();
 
         assertThat(calls.stream().map(TestHosts::applied)).doesNotHaveDuplicates();
@@ -77,7 +76,7 @@ class RoutingTest {
 
         hosts.get(3).relay().loseAnswers();
         var calls = IntStream.range(0, 200).mapToObj(ignored -> client.call(1, ADD)).toList();
-        lastOf(groups).counter().reaching(3).join();
+        groups.getLast().counter().reaching(3).join();
         if (closesPortFirst) {
             hosts.get(3).service().close();
         }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
-import static io.jangada.raft.internal.Sequences.backwards;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -149,7 +148,7 @@ final class TestHosts implements AfterEachCallback {
 
     @Override
     public void afterEach(ExtensionContext context) throws Exception {
-        for (AutoCloseable resource : backwards(opened)) {
+        for (AutoCloseable resource : opened.reversed()) {
             resource.close();
         }
     }

@@ -1,6 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
-import static io.jangada.raft.internal.Sequences.lastOf;
 
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
@@ -134,7 +133,7 @@ final class RaftLog {
                 before,
                 committed);
         unstable.truncateAndAppend(entries);
-        tracer.appended(lastOf(entries).id());
+        tracer.appended(entries.getLast().id());
     }
 
     /**

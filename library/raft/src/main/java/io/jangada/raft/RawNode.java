@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.confchange.ConfChangeCodec;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
@@ -390,7 +388,7 @@ public final class RawNode {
         raft.log().unstable().acceptInProgress();
         List<Entry> committed = ready.committedEntries();
         if (!committed.isEmpty()) {
-            raft.log().acceptApplying(lastOf(committed).index(), Entry.encodedBytes(committed),
+            raft.log().acceptApplying(committed.getLast().index(), Entry.encodedBytes(committed),
                     !async);
         }
     }

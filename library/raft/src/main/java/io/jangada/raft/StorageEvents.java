@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.tracker.Progress;
 import java.util.List;
@@ -47,7 +45,7 @@ final class StorageEvents {
         if (entries.isEmpty()) {
             return;
         }
-        appliedTo(lastOf(entries).index(), Entry.encodedBytes(entries));
+        appliedTo(entries.getLast().index(), Entry.encodedBytes(entries));
         if (raft.role() instanceof Leader leading) {
             leading.proposals().release(Replicator.payloadBytes(entries));
         }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.confchange.ConfChangeCodec;
@@ -155,7 +154,7 @@ final class HostileClusterTest {
         ready.storageApply().ifPresent(apply -> {
             long first = apply.entries().get(0).index();
             assertThat(first).as("handed out in order").isGreaterThan(member.handedOut);
-            member.handedOut = lastOf(apply.entries()).index();
+            member.handedOut = apply.entries().getLast().index();
             committed += apply.entries().size();
             apply.entries().forEach(entry -> apply(member, entry));
             member.core.step(apply.done());

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Bytes;
@@ -111,8 +110,8 @@ class MembershipReactionTest {
         TestNode leader = joint(ConfChangeTransition.AUTO, false);
         assertThat(record.take())
                 .containsExactly("leavingJoint voters=(1 3)&&(1 2) autoleave");
-        assertThat(lastOf(leader.log()).type()).isEqualTo(EntryType.CONF_CHANGE_V2);
-        assertThat(lastOf(leader.log()).data().isEmpty()).isTrue();
+        assertThat(leader.log().getLast().type()).isEqualTo(EntryType.CONF_CHANGE_V2);
+        assertThat(leader.log().getLast().data().isEmpty()).isTrue();
         leader.raft.step(new LocalEvent.StorageApplied(List.of(leader.log().get(1))));
         assertThat(leader.log()).hasSize(3);
     }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.confchange.ConfChangeCodec;
@@ -126,12 +125,12 @@ final class RawNodeConfChangeTest {
         assertThat(applied).containsExactly(test.entered());
         List<Entry> logged = stored(2);
         assertThat(logged.get(0).data().toUtf8()).isEqualTo("somedata");
-        assertThat(lastOf(logged).type()).isEqualTo(test.change().entryType());
-        assertThat(lastOf(logged).data()).isEqualTo(ConfChangeCodec.encode(test.change()));
-        assertThat(decode(lastOf(logged))).isEqualTo(test.change());
+        assertThat(logged.getLast().type()).isEqualTo(test.change().entryType());
+        assertThat(logged.getLast().data()).isEqualTo(ConfChangeCodec.encode(test.change()));
+        assertThat(decode(logged.getLast())).isEqualTo(test.change());
         long leaveEntry = test.entered().autoLeave() ? 1 : 0;
         assertThat(((Leader) core.raft().role()).proposals().pendingConfIndex())
-                .isEqualTo(lastOf(logged).index() + leaveEntry);
+                .isEqualTo(logged.getLast().index() + leaveEntry);
         if (test.entered().isJoint()) {
             leave(test);
         }

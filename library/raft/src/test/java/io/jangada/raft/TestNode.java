@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.confchange.ConfChangeCodec;
@@ -186,7 +185,7 @@ final class TestNode {
         storage.append(entries);
         raft.log().unstable().acceptInProgress();
         if (!entries.isEmpty()) {
-            raft.log().unstable().stableTo(lastOf(entries).id());
+            raft.log().unstable().stableTo(entries.getLast().id());
         }
         return this;
     }
@@ -195,7 +194,7 @@ final class TestNode {
     List<Entry> applyCommitted() {
         List<Entry> committed = raft.log().nextCommitted(true);
         if (!committed.isEmpty()) {
-            raft.log().acceptApplying(lastOf(committed).index(), Entry.encodedBytes(committed),
+            raft.log().acceptApplying(committed.getLast().index(), Entry.encodedBytes(committed),
                     true);
             raft.step(new LocalEvent.StorageApplied(committed));
         }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
@@ -159,7 +157,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
                 answers.add(applyOne(command));
                 Interrupts.clear();
             }
-            staged.commit(lastOf(batch).id(), changes.putRows(), changes.deletedRows());
+            staged.commit(batch.getLast().id(), changes.putRows(), changes.deletedRows());
             return answers;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import java.io.IOException;
@@ -63,7 +61,7 @@ public interface StagedStateMachine<R> extends StateMachine<R> {
             for (Command command : batch) {
                 results.add(stage(command));
             }
-            commit(lastOf(batch).id(), Map.of(), Set.of());
+            commit(batch.getLast().id(), Map.of(), Set.of());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

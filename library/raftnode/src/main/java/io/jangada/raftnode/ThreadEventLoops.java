@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import io.jangada.network.internal.Daemons;
 import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.loops.ThreadEventLoop;
 import java.util.concurrent.Executor;
@@ -16,7 +15,7 @@ import java.util.function.Consumer;
  */
 public final class ThreadEventLoops implements EventLoops, AutoCloseable {
     private final ExecutorService background = Executors.newCachedThreadPool(
-            Interrupts.sharing(Daemons.numbered("raft-background-")));
+            Interrupts.sharing(Thread.ofPlatform().daemon().name("raft-background-", 0).factory()));
 
     /** Starts without threads; each loop creates its own. */
     public ThreadEventLoops() {}

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -194,7 +193,7 @@ final class ApplyThreadsTest {
     @Test
     void aStopWaitsForNoOtherGroup() throws IOException {
         start(1, 2);
-        RaftNode<Integer> other = lastOf(groups).node();
+        RaftNode<Integer> other = groups.getLast().node();
         cluster.journal(1).whenNextApplied(() -> {
             tryForASecond(other.propose(LINE));
             tryForASecond(cluster.running(1).host().stop(2));
@@ -203,7 +202,7 @@ final class ApplyThreadsTest {
         write(2);
 
         assertThat(completed).containsExactly(false, true);
-        assertThat(lastOf(groups).journal().lines()).isEmpty();
+        assertThat(groups.getLast().journal().lines()).isEmpty();
     }
 
     @ParameterizedTest

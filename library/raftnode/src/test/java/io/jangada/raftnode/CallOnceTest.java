@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -36,7 +35,7 @@ class CallOnceTest {
         for (Member member : members) {
             journals.add(new Journal());
             nodes.add(cluster.running(member.id()).host().start(config,
-                    SessionStateMachineTest.machine(lastOf(journals),
+                    SessionStateMachineTest.machine(journals.getLast(),
                             new SessionLimits(1, 1 << 20, Duration.ofHours(1)))));
         }
         cluster.await(() -> node(1).status().leader() != 0, "a leader");

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.DropReason;
@@ -176,7 +175,7 @@ final class CatchUpTest {
         List<ProposalResult<Integer>> results = new ArrayList<>();
         Runnable load = () -> {
             while (results.size() < LINES && (results.isEmpty()
-                    || lastOf(results) instanceof ProposalResult.Applied)) {
+                    || results.getLast() instanceof ProposalResult.Applied)) {
                 results.add(cluster.propose(leader, LARGE));
                 cluster.loops.runFor(Duration.ofMillis(20));
             }
@@ -188,7 +187,7 @@ final class CatchUpTest {
 
         cluster.await(() -> !results.isEmpty(), "the load");
         assertThat(results).hasSizeBetween(200, 240);
-        assertThat(lastOf(results)).isInstanceOfSatisfying(ProposalResult.Refused.class,
+        assertThat(results.getLast()).isInstanceOfSatisfying(ProposalResult.Refused.class,
                 refused -> assertThat(refused.reason()).isEqualTo(DropReason.DISK_FULL));
         cluster.loops.runFor(Duration.ofSeconds(3));
         write(1);

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -178,7 +177,7 @@ class DirectoryFaultsTest {
             }
             group.write("c");
             group.assertAllHave("a", "b", "c");
-            assertThat(lastOf(group.peers).node().details().problems()).isEmpty();
+            assertThat(group.peers.getLast().node().details().problems()).isEmpty();
         }
     }
 

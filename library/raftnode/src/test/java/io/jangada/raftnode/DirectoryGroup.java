@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +51,7 @@ final class DirectoryGroup implements AutoCloseable {
 
     Peer add(GroupStart start) {
         peers.add(new Peer(peers.size() + 1L, start));
-        return lastOf(peers);
+        return peers.getLast();
     }
 
     Peer leader() {

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Bytes;
@@ -74,7 +73,7 @@ class DiskJournal implements StagedStateMachine<Integer> {
     @Override
     public Integer stage(Command command) throws IOException {
         staged.add(command.data().toUtf8());
-        if (lastOf(staged).equals("fail")) {
+        if (staged.getLast().equals("fail")) {
             throw new IOException("as asked");
         }
         return lines.size() + staged.size();

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -162,7 +161,7 @@ class ExportTest {
         List<Entry> entries = LongStream.of(5, 6, 7)
                 .mapToObj(index -> new Entry(2, index, EntryType.NORMAL, Bytes.EMPTY)).toList();
         assertThat(LogTail.after(at(2, 4), entries).entries()).isEqualTo(entries);
-        assertThat(LogTail.after(at(2, 6), entries).entries()).containsExactly(lastOf(entries));
+        assertThat(LogTail.after(at(2, 6), entries).entries()).containsExactly(entries.getLast());
         assertThat(LogTail.after(at(3, 6), entries).entries()).isEmpty();
     }
 

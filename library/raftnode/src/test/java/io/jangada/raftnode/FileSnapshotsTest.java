@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -261,7 +260,7 @@ class FileSnapshotsTest {
                             .toList();
                     assertThat(own.stream().map(SnapshotProgress::doneBytes).distinct().toList())
                             .isSorted().hasSizeGreaterThan(4);
-                    assertThat(lastOf(own).totalBytes().orElseThrow()).isBetween(BULK_BYTES,
+                    assertThat(own.getLast().totalBytes().orElseThrow()).isBetween(BULK_BYTES,
                             BULK_BYTES + REST_BYTES_MAX);
                     assertThat(own).allMatch(one -> one.peer() == peer && one.index() == index);
                 });

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -48,7 +47,7 @@ class FirstStateTest {
     void staleFounderIsReportedUntilTheAdviceHasReplacedItsData() throws IOException {
         try (var group = found("a", "a", "stale")) {
             Peer right = group.peers.get(0);
-            Peer stale = lastOf(group.peers);
+            Peer stale = group.peers.getLast();
             group.leaveBehind("b");
             group.hub.heal();
             group.pass(5);

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -73,7 +72,7 @@ class GarbageTest {
                     .loops(new LendingLoops(loops, batchCounts))
                     .random(new SplittableRandom(id))
                     .open());
-            nodes.add(lastOf(hosts).start(config, new MemoryStateMachine<>(new NoState())));
+            nodes.add(hosts.getLast().start(config, new MemoryStateMachine<>(new NoState())));
         }
         await(() -> nodes.stream().anyMatch(node -> node.status().isLeader()));
         leader = nodes.stream().filter(node -> node.status().isLeader()).findAny().orElseThrow();

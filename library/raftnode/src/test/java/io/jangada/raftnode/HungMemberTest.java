@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.internal.GroupInternals;
@@ -132,7 +131,7 @@ class HungMemberTest {
             cluster.loops.runFor(Duration.ofMillis(300));
         });
         assertThat(cluster.result(requests.get(0))).isInstanceOf(ProposalResult.Applied.class);
-        assertThat(cluster.result(lastOf(requests))).isInstanceOf(ReadResult.Ready.class);
+        assertThat(cluster.result(requests.getLast())).isInstanceOf(ReadResult.Ready.class);
         assertThat(leaders).hasSize(1).doesNotContain(1L);
     }
 

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.Network;
@@ -119,7 +118,7 @@ class IntroductionsTest {
     }
 
     private Report lastReport() {
-        return ((Introduction) lastOf(listener.messages)).report();
+        return ((Introduction) listener.messages.getLast()).report();
     }
 
     /**
@@ -332,7 +331,7 @@ class IntroductionsTest {
     }
 
     private static Run known(Listener peer) {
-        return ((Introduction) lastOf(peer.messages)).report().known();
+        return ((Introduction) peer.messages.getLast()).report().known();
     }
 
     @Tag("slow")

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.StorageAppend;
@@ -73,7 +72,7 @@ final class LaggingGroupsTest {
 
         assertThat(hadRoom).containsExactly(false);
         assertThat(led.get(1).node().status().stopped()).isTrue();
-        assertThat(lastOf(led).journal().lines()).hasSize(1);
+        assertThat(led.getLast().journal().lines()).hasSize(1);
     }
 
     @ParameterizedTest

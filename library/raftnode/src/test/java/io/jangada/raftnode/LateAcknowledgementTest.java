@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.Network;
@@ -113,7 +112,7 @@ class LateAcknowledgementTest {
             WalRecovery found = Wal.open(disk, Path.of("/member/wal"),
                     new WalConfig(1 << 16, 1 << 14, 1 << 15), new WalIdentity(7, 1));
             found.wal().close();
-            return lastOf(found.group(GROUP).orElseThrow().entries());
+            return found.group(GROUP).orElseThrow().entries().getLast();
         } catch (IOException unreadable) {
             throw new AssertionError(unreadable);
         }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -141,7 +140,7 @@ class LateSaveTest {
             only.delay = Duration.ofSeconds(1);
             var saved = only.node().takeSnapshot();
             group.await(() -> !links.isEmpty());
-            Files.delete(lastOf(links));
+            Files.delete(links.getLast());
             Files.delete(links.get(0));
             Files.writeString(links.get(0), "converted");
             writing.complete(null);

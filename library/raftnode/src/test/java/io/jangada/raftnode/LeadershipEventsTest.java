@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.DropReason;
@@ -98,7 +97,7 @@ class LeadershipEventsTest {
 
         assertThat(followers).map(FollowerDetails::lagEntries).containsExactly(0L, 1L);
         assertThat(followers.get(0).sinceContact()).isLessThanOrEqualTo(Duration.ofSeconds(1));
-        assertThat(lastOf(followers).sinceContact()).isBetween(Duration.ofSeconds(18),
+        assertThat(followers.getLast().sinceContact()).isBetween(Duration.ofSeconds(18),
                 Duration.ofSeconds(21));
         assertThat(hosts.node(3, 1).details().problems()).map(GroupProblem::explanation)
                 .singleElement().asString().startsWith("no majority: the voters 1,2 ");

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.storage.LogMemory;
@@ -155,7 +154,7 @@ final class LogBytesTest {
         }
 
         assertThat(taken).hasSize((int) (320L * LARGE.length() / LOG_BYTES_MAX));
-        long keptCount = lastOf(taken).index() - cluster.node(1).status().firstIndex() + 1;
+        long keptCount = taken.getLast().index() - cluster.node(1).status().firstIndex() + 1;
         assertThat(keptCount * LARGE.length()).isBetween(LOG_BYTES_MAX * 9 / 10,
                 LOG_BYTES_MAX * 11 / 10);
     }
@@ -216,7 +215,7 @@ final class LogBytesTest {
             cluster.write(1, LARGE);
         }
 
-        long lastGap = lastOf(taken).index() - taken.get(taken.size() - 2).index();
+        long lastGap = taken.getLast().index() - taken.get(taken.size() - 2).index();
         assertThat(lastGap * LARGE.length() > LOG_BYTES_MAX * 11 / 10).as("%s", taken)
                 .isEqualTo(grows);
     }

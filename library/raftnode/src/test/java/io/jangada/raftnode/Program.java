@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -127,7 +126,7 @@ final class Program {
         @Override
         public Integer apply(Bytes command) {
             lines.add(command.toUtf8());
-            if (lastOf(lines).equals("fail")) {
+            if (lines.getLast().equals("fail")) {
                 throw new IllegalStateException("as asked");
             }
             return lines.size();

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -100,7 +99,7 @@ class QuestionsTest {
         assertThat(cluster.loops.runUntil(() -> replies.size() == 2, PATIENCE)).isTrue();
         replies.get(0).accept(Bytes.utf8("to the first"));
         cluster.loops.runFor(PATIENCE.dividedBy(4));
-        lastOf(replies).accept(Bytes.utf8("to the second"));
+        replies.getLast().accept(Bytes.utf8("to the second"));
         assertThat(cluster.loops.runUntil(asked::isDone, PATIENCE)).isTrue();
         assertThat(asked.join()).isEqualTo(new AskResult.Answered(Bytes.utf8("to the second")));
     }

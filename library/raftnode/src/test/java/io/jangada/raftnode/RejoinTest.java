@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -581,13 +580,13 @@ class RejoinTest {
         List<RaftNode<Integer>> wiped = startMany(cluster, 3);
         cluster.await(() -> wiped.get(0).running().reported().votingRight().votes(),
                 "the first groups recover");
-        assertThat(lastOf(wiped).status().votes()).isFalse();
+        assertThat(wiped.getLast().status().votes()).isFalse();
         cluster.crash(3);
         wiped.forEach(node -> cluster.result(node.stop()));
 
         cluster.start(3, GroupStart.NEW);
         List<RaftNode<Integer>> again = startMany(cluster, 3);
-        cluster.await(() -> lastOf(again).status().confState().learners().contains(3L),
+        cluster.await(() -> again.getLast().status().confState().learners().contains(3L),
                 "the last group has not forgotten its loss");
         awaitAll(cluster, again,
                 status -> status.votes() && status.confState().voters().contains(3L));
@@ -907,7 +906,7 @@ class RejoinTest {
             List<String> segments = disk.list(log).stream().filter(name -> name.endsWith(".wal"))
                     .toList();
             assertThat(segments).hasSizeGreaterThan(1);
-            disk.delete(log.resolve(lastOf(segments)));
+            disk.delete(log.resolve(segments.getLast()));
         });
     }
 

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -130,7 +129,7 @@ final class SharedLogTest {
         List<RaftNode<Integer>> seldom = new ArrayList<>();
         for (long group = 2; group <= 30; group++) {
             seldom.add(cluster.startGroup(1, group, GroupStart.NEW).node());
-            cluster.succeed(lastOf(seldom).propose(Journal.line("seldom")));
+            cluster.succeed(seldom.getLast().propose(Journal.line("seldom")));
         }
 
         for (int i = 0; i < 400; i++) {

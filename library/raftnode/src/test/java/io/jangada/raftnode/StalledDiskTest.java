@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -62,7 +61,7 @@ class StalledDiskTest {
 
     private void go(int number) {
         long to = cluster.leader();
-        if (leaders.isEmpty() || lastOf(leaders).leader() != to) {
+        if (leaders.isEmpty() || leaders.getLast().leader() != to) {
             leaders.add(new Leading(to, now()));
         }
         if (to != 0) {

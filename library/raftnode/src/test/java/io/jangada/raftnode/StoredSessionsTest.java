@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -104,7 +103,7 @@ class StoredSessionsTest {
         machine.apply(List.of(call(101, 1, "a")));
         machine.apply(List.of(call(102, 2, "b")));
 
-        assertThat(lastOf(changed)).isEqualTo(4);
+        assertThat(changed.getLast()).isEqualTo(4);
     }
 
     @Test

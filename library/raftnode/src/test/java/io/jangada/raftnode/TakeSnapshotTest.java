@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,8 +59,8 @@ class TakeSnapshotTest {
 
         assertThat(seen).extracting(SnapshotProgress::step).containsExactly(Step.WAITING,
                 Step.WRITING);
-        assertThat(lastOf(seen).doneBytes()).isEqualTo(7);
-        assertThat(lastOf(seen).totalBytes()).isEmpty();
+        assertThat(seen.getLast().doneBytes()).isEqualTo(7);
+        assertThat(seen.getLast().totalBytes()).isEmpty();
         assertThat(node.snapshotProgress()).isEmpty();
     }
 

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -175,7 +174,7 @@ class WrongDirectoryTest {
         cluster.loops.runFor(Duration.ofSeconds(30));
 
         assertThat(hosts.node(1, 1).status().votes()).isFalse();
-        assertThat(lastOf(hosts.node(1, 1).details().problems()).explanation())
+        assertThat(hosts.node(1, 1).details().problems().getLast().explanation())
                 .contains("peer 3", "restart this host");
         voters.restartOn(1, cluster.disk(1));
         hosts.write(1, 1, "second");

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
@@ -127,7 +125,7 @@ final class BatchBuffer {
      */
     ByteBuffer withBlanks(RecordFormat format, long offset, long fileBytes) {
         int block = RecordFormat.BLOCK_BYTES;
-        long blockEnd = ceilDiv(offset + sealedEnd, block) * block;
+        long blockEnd = Math.ceilDiv(offset + sealedEnd, block) * block;
         boolean entersBlock = offset <= blockEnd - block;
         int bytes = entersBlock ? (int) (Math.min(blockEnd, fileBytes) - offset) : sealedEnd;
         buffer.clear().position(sealedEnd);

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-
 import io.jangada.raft.model.Invariant;
 import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
@@ -39,7 +37,7 @@ final class BlankFile {
 
     /** Fills at least {@code count} more bytes, or the rest of the file, with one force. Closes the file if that fails. */
     void fill(long count) throws IOException {
-        long end = Math.min(bytes, filledBytes + ceilDiv(count, WRITE_BYTES) * WRITE_BYTES);
+        long end = Math.min(bytes, filledBytes + Math.ceilDiv(count, WRITE_BYTES) * WRITE_BYTES);
         try {
             for (long at = filledBytes; at < end; at += WRITE_BYTES) {
                 file.write(blanks.clear().limit((int) Math.min(WRITE_BYTES, end - at)), at);

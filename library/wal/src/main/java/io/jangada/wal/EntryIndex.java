@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.EntryId;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +22,7 @@ final class EntryIndex {
 
     /** The last index. There must be an entry. */
     long last() {
-        return lastOf(runs).last();
+        return runs.getLast().last();
     }
 
     boolean has(long index) {
@@ -46,15 +44,15 @@ final class EntryIndex {
         } else if (id.index() <= last()) {
             cutAfter(id.index() - 1);
         }
-        if (isEmpty() || !lastOf(runs).takes(id.term(), segment)) {
+        if (isEmpty() || !runs.getLast().takes(id.term(), segment)) {
             runs.add(new EntryRun(segment, id));
         }
-        lastOf(runs).add(count, offset, recordBytes);
+        runs.getLast().add(count, offset, recordBytes);
     }
 
     private void cutAfter(long index) {
         runs.subList(position(index) + 1, runs.size()).clear();
-        lastOf(runs).cutAfter(index);
+        runs.getLast().cutAfter(index);
     }
 
     /** Removes the entries up to {@code index}, which is at least the first one. */

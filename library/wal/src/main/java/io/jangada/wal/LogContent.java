@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
@@ -180,7 +178,7 @@ final class LogContent {
         List<Segment> unneeded = new ArrayList<>();
         while (!closed.isEmpty() && !isNeeded(closed.getFirst())) {
             unneeded.add(closed.removeFirst().segment());
-            closedBytes -= lastOf(unneeded).header().fileBytes();
+            closedBytes -= unneeded.getLast().header().fileBytes();
         }
         return unneeded;
     }

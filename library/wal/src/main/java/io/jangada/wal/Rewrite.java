@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Entry;
 import java.io.IOException;
 import java.util.List;
@@ -38,7 +36,7 @@ record Rewrite(List<StoredGroup> groups) {
         try {
             long next = group.mark().index() + 1;
             while (next <= group.lastIndex()) {
-                next = lastOf(page(group, next)).index() + 1;
+                next = page(group, next).getLast().index() + 1;
             }
             return true;
         } catch (UnreadableException e) {
@@ -101,7 +99,7 @@ record Rewrite(List<StoredGroup> groups) {
             while (next <= group.lastIndex()) {
                 List<Entry> page = page(group, old, next);
                 page.forEach(entry -> batch.entry(group.group(), entry, draft.format()));
-                next = lastOf(page).index() + 1;
+                next = page.getLast().index() + 1;
                 if (batch.sealedBytes() > BATCH_BYTES + RecordFormat.HEADER_BYTES) {
                     draft.write(batch, copies);
                 }

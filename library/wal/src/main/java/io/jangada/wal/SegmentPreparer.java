@@ -1,10 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-import static io.jangada.wal.internal.Futures.failureOf;
-import static io.jangada.wal.internal.Futures.hasSucceeded;
-
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.DiskFullException;
@@ -20,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +99,7 @@ final class SegmentPreparer {
         removed = begin(() -> {
             if (before.isCompletedExceptionally()) {
                 // A later segment must not be deleted before an earlier one.
-                throw new IOException(failureOf(before));
+                throw new IOException(before.exceptionNow());
             }
             unneeded.add(segment);
             removeUnneeded(keeps);
@@ -151,7 +148,7 @@ final class SegmentPreparer {
             throw new IOException(
                     "cannot delete an old log segment; check the disk and the permissions of the"
                             + " WAL directory",
-                    failureOf(removed));
+                    removed.exceptionNow());
         }
     }
 
@@ -175,11 +172,11 @@ final class SegmentPreparer {
 
     /** Begins to fill the file up to {@code end}, unless its last task still runs or has failed. */
     private void maybeFillTo(long end) {
-        if (prepared != null && hasSucceeded(prepared)) {
+        if (prepared != null && prepared.state() == Future.State.SUCCESS) {
             BlankFile file = prepared.join();
             long dueBytes = end - file.filledBytes();
             if (dueBytes > 0) {
-                int stepBytes = clamp(dueBytes, STEP_BYTES, STEP_BYTES_MAX);
+                int stepBytes = Math.clamp(dueBytes, STEP_BYTES, STEP_BYTES_MAX);
                 prepared = begin(() -> fillTo(file, end, stepBytes));
             }
         }
@@ -233,7 +230,8 @@ final class SegmentPreparer {
     }
 
     private boolean hasLackedRoom() {
-        return prepared != null && failureOf(prepared) instanceof DiskFullException;
+        return prepared != null && prepared.state() == Future.State.FAILED
+                && prepared.exceptionNow() instanceof DiskFullException;
     }
 
     private void awaitWork() {

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +35,7 @@ record SegmentRange(long first, long last) {
         if (found.isEmpty()) {
             return said.isEmpty() ? said : new SegmentRange(said.last, said.last);
         }
-        return new SegmentRange(found.get(0), Math.max(said.last, lastOf(found)));
+        return new SegmentRange(found.get(0), Math.max(said.last, found.getLast()));
     }
 
     /** The range that {@code names} store. */

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-
 import io.jangada.raft.model.EntryId;
 import java.util.HexFormat;
 import java.util.List;
@@ -57,12 +55,12 @@ final class SnapshotNames {
 
     /** The complete snapshots of {@code group}, by falling term and index. */
     List<String> newestFirst(long group) {
-        return backwards(all(group)).stream().filter(SnapshotNames::isSnapshot).toList();
+        return all(group).reversed().stream().filter(SnapshotNames::isSnapshot).toList();
     }
 
     /** The last snapshot of {@code group} whose name has got {@code suffix}. */
     Optional<String> lastRenamed(long group, String suffix) {
-        return backwards(all(group)).stream()
+        return all(group).reversed().stream()
                 .filter(name -> name.endsWith(suffix) && name.startsWith(completeName(name))
                         && isSnapshot(completeName(name)))
                 .findFirst();

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -37,7 +35,7 @@ final class SnapshotScan {
         SnapshotScan scan = new SnapshotScan(path);
         long behindHeader = position - header.encodedBytes();
         scan.headerChecksum = SnapshotHeader.checksum(header.encode());
-        scan.chunks = ceilDiv(behindHeader,
+        scan.chunks = Math.ceilDiv(behindHeader,
                 SnapshotChunks.HEAD_BYTES + SnapshotChunks.CHUNK_BYTES);
         scan.dataBytes = behindHeader - scan.chunks * SnapshotChunks.HEAD_BYTES;
         scan.verifiedBytes = position;

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
@@ -160,7 +158,7 @@ public final class StoredGroup {
             return;
         }
         mark = next;
-        if (!supplied.isEmpty() && lastOf(supplied).index() <= next.index()) {
+        if (!supplied.isEmpty() && supplied.getLast().index() <= next.index()) {
             supplied = List.of();
         }
         if (entries.has(next.id())) {

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.raft.model.Entry;
@@ -373,7 +372,7 @@ public final class Wal implements Closeable {
         long lastIndexThen = tail.lastIndex();
         if (!entries.isEmpty()) {
             tail.checkEntries(entries);
-            lastIndexThen = lastOf(entries).index();
+            lastIndexThen = entries.getLast().index();
         }
         for (int i = 0; i < entries.size(); i++) {
             checkRecordBytes(entries.get(i).data().size());

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -84,7 +83,7 @@ class ManyGroupsTest {
         int count = Integer.getInteger("jangada.groups", 10_000);
         try (Wal wal = withIdleGroups(count, WalConfig.DEFAULT.segmentBytes() * count / 100_000)) {
             List<Long> segments = segments();
-            while (lastOf(segments()).equals(lastOf(segments))) {
+            while (segments().getLast().equals(segments.getLast())) {
                 write(wal, 1 << 20);
             }
         }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static io.jangada.wal.WalFixture.entries;
 import static io.jangada.wal.WalFixture.segment;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -175,7 +174,7 @@ class WalDamageTest {
             if (closes || !recovered.get(0).equals(expected.get(0))) {
                 assertThat(recovered.get(0).lastIndex()).isEqualTo(closes ? 9 : 5);
             }
-            assertThat(recovered).last().isEqualTo(lastOf(expected));
+            assertThat(recovered).last().isEqualTo(expected.getLast());
             return false;
         } catch (WalException e) {
             return true;

@@ -52,8 +52,8 @@ class ArrowsTest {
     @CsvSource({
         "io.jangada.raft,         ''",
         "io.jangada.conformance,  'io.jangada.raft'",
-        "io.jangada.wal,          'io.jangada.raft.model io.jangada.raft.internal'",
-        "io.jangada.network,      'io.jangada.raft.model io.jangada.raft.internal'",
+        "io.jangada.wal,          'io.jangada.raft.model'",
+        "io.jangada.network,      'io.jangada.raft.model'",
         "io.jangada.raftnode,     'io.jangada.raft io.jangada.wal io.jangada.network'",
         "io.jangada.client,       'io.jangada.raft io.jangada.raftnode io.jangada.network'",
         "io.jangada.checker,      ''",

@@ -29,8 +29,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ModulesTest {
     static final Set<String> MODULES = ModulePath.MODULES;
     /** The server may be on the class path, so every program sees these. */
-    private static final Set<String> FOR_THE_SERVER = Set.of("io.jangada.raft.internal",
-            "io.jangada.wal.internal",
+    private static final Set<String> FOR_THE_SERVER = Set.of("io.jangada.wal.internal",
             "io.jangada.network.internal", "io.jangada.network.files.internal",
             "io.jangada.network.pem.internal", "io.jangada.network.tcp.internal",
             "io.jangada.raftnode.internal",

@@ -37,7 +37,6 @@ class SimulatedIsDeterministicTest {
             Set.of("newFixedThreadPool", "newCachedThreadPool", "newThreadPerTaskExecutor",
                     "newSingleThreadExecutor", "newVirtualThreadPerTaskExecutor",
                     "newScheduledThreadPool"),
-            "io.jangada.network.internal.Daemons", Set.of("named", "numbered"),
             "java.time.Instant", Set.of("now"),
             "java.util.UUID", Set.of("randomUUID"),
             "java.util.concurrent.ThreadLocalRandom", Set.of("current"),

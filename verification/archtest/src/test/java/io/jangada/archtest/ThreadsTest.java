@@ -36,7 +36,6 @@ class ThreadsTest {
                     + "|java.util.concurrent.Executors.new.*"
                     + "|java.util.concurrent.(Scheduled)?ThreadPoolExecutor.<init>"
                     + "|io.netty.channel.*EventLoopGroup.<init>"
-                    + "|io.jangada.network.internal.Daemons.(named|numbered)"
                     + "|io.jangada.network.tcp.NettyLoops.create)\\(.*");
     private static final Pattern MAKES_VIRTUAL_THREADS = Pattern.compile(
             "(java.lang.Thread.(ofVirtual|startVirtualThread)|.*Executors.newVirtualThread.*)\\(.*");
@@ -52,7 +51,7 @@ class ThreadsTest {
 
     @Test
     void eachClassThatMakesThreadsIsInTheTable() throws IOException {
-        assertThat(callers(MAKES_THREADS)).filteredOn(name -> !name.equals("Daemons"))
+        assertThat(callers(MAKES_THREADS))
                 .containsExactlyInAnyOrderElementsOf(named(THREADS, "| Netty's", "| `"));
         assertThat(callers(MAKES_VIRTUAL_THREADS)).as("a member has no virtual threads").isEmpty();
     }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.apply;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
@@ -79,7 +77,7 @@ public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long c
             }
             allowance.require(heldBytes);
             rest = page.hasMore()
-                    ? RangeReader.after(rest, lastOf(page.keyValues()).key())
+                    ? RangeReader.after(rest, page.keyValues().getLast().key())
                     : rest;
         } while (page.hasMore());
         allowance.take(heldBytes);

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.apply;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.RangeRequest;
@@ -125,7 +123,7 @@ public final class RangeReader {
             if (!page.hasMore()) {
                 break;
             }
-            rest = after(rest, lastOf(page.keyValues()).key());
+            rest = after(rest, page.keyValues().getLast().key());
             if (read == limit) {
                 break;
             }
@@ -172,7 +170,7 @@ public final class RangeReader {
             page = page(view, rest, 0, PAGE_BYTES);
             allowance.take(Allowance.deletionBytes(page.keyValues().size(),
                     page.keyValues().stream().mapToLong(kv -> kv.key().size()).sum()));
-            rest = page.hasMore() ? after(rest, lastOf(page.keyValues()).key()) : rest;
+            rest = page.hasMore() ? after(rest, page.keyValues().getLast().key()) : rest;
         } while (page.hasMore());
     }
 
@@ -194,7 +192,7 @@ public final class RangeReader {
             if (!page.hasMore()) {
                 return Optional.of(true);
             }
-            rest = new KeyRange(lastOf(page.keyValues()).key().concat(ZERO), range.rangeEnd());
+            rest = new KeyRange(page.keyValues().getLast().key().concat(ZERO), range.rangeEnd());
             page = source.page(rest, options, PAGE_BYTES);
         }
         return Optional.of(false);

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.auth;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
@@ -182,7 +180,7 @@ public final class AccessGuard implements ServerInterceptor {
             Optional<ByteString> next = view.firstLeaseKey(lease, ByteString.EMPTY);
             while (next.isPresent()) {
                 keys.add(next.get());
-                next = grants.flatMap(own -> own.firstLossAfter(lastOf(keys)))
+                next = grants.flatMap(own -> own.firstLossAfter(keys.getLast()))
                         .flatMap(from -> view.firstLeaseKey(lease, from));
             }
         }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.auth;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import io.jangada.api.auth.Permission;
 import java.util.ArrayList;
@@ -50,7 +48,7 @@ final class KeyRanges {
                 .sorted(Comparator.comparing(Interval::begin, ORDER)).toList();
         List<Interval> merged = new ArrayList<>();
         for (Interval next : sorted) {
-            Interval last = merged.isEmpty() ? null : lastOf(merged);
+            Interval last = merged.isEmpty() ? null : merged.getLast();
             if (last == null || !last.reaches(next.begin)) {
                 merged.add(next);
             } else if (!last.reaches(next.end)) {

@@ -4,7 +4,6 @@ package io.jangada.server.auth;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import com.google.protobuf.ByteString;
-import io.jangada.network.internal.Daemons;
 import io.jangada.server.internal.text.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -111,7 +110,7 @@ public final class Passwords implements AutoCloseable {
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         ThreadPoolExecutor pool = new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(WAITING_MAX),
-                Daemons.numbered("bcrypt-"));
+                Thread.ofPlatform().daemon().name("bcrypt-", 0).factory());
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

@@ -1,10 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.auth;
 
-import static io.jangada.raft.internal.Sequences.addLast;
-import static io.jangada.raft.internal.Sequences.firstOf;
-
-import io.jangada.raft.internal.Sequences;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,7 +8,8 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
@@ -30,7 +27,7 @@ final class TokenTable {
     private final long ttlNanos;
     private final LongSupplier clockNanos;
     /** Least recently used first. */
-    private final Map<String, Token> byDigest = new LinkedHashMap<>();
+    private final SequencedMap<String, Token> byDigest = new LinkedHashMap<>();
     private final Map<String, Owner> byUser = new HashMap<>();
     /** An owner leaves this set while its count changes. */
     private final NavigableSet<Owner> byCount = new TreeSet<>(
@@ -41,7 +38,7 @@ final class TokenTable {
     private static final class Owner {
         private final String user;
         /** Least recently used first. */
-        private final Set<Token> tokens = new LinkedHashSet<>();
+        private final SequencedSet<Token> tokens = new LinkedHashSet<>();
 
         Owner(String user) {
             this.user = user;
@@ -74,7 +71,7 @@ final class TokenTable {
         if (token == null || token.index != index || isExpired(token, nowNanos)) {
             return Optional.empty();
         }
-        putLast(token, nowNanos);
+        markUsed(token, nowNanos);
         return Optional.of(token.owner.user);
     }
 
@@ -86,17 +83,17 @@ final class TokenTable {
         if (replaced != null) {
             remove(replaced);
         } else if (byDigest.size() == countMax) {
-            remove(firstOf(byCount.last().tokens));
+            remove(byCount.last().tokens.getFirst());
         }
         Owner owner = byUser.computeIfAbsent(user, Owner::new);
         byCount.remove(owner);
-        putLast(new Token(owner, digest, index), nowNanos);
+        markUsed(new Token(owner, digest, index), nowNanos);
         byCount.add(owner);
     }
 
     private void sweep(long nowNanos) {
         for (int i = 0; i < SWEEP_COUNT_MAX && !byDigest.isEmpty(); i++) {
-            Token oldest = firstOf(byDigest.values());
+            Token oldest = byDigest.firstEntry().getValue();
             if (!isExpired(oldest, nowNanos)) {
                 return;
             }
@@ -108,10 +105,10 @@ final class TokenTable {
         return nowNanos - token.usedNanos >= ttlNanos;
     }
 
-    private void putLast(Token token, long nowNanos) {
+    private void markUsed(Token token, long nowNanos) {
         token.usedNanos = nowNanos;
-        Sequences.putLast(byDigest, token.digest, token);
-        addLast(token.owner.tokens, token);
+        byDigest.putLast(token.digest, token);
+        token.owner.tokens.addLast(token);
     }
 
     private void remove(Token token) {

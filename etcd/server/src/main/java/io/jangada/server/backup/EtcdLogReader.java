@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.backup;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-import static io.jangada.raft.internal.Sequences.removeLast;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
@@ -235,8 +232,8 @@ final class EtcdLogReader {
 
     private void truncateTo(long index) {
         lastIndex = index;
-        while (!entries.isEmpty() && lastOf(entries).index() > index) {
-            entryBytes -= removeLast(entries).data().size();
+        while (!entries.isEmpty() && entries.getLast().index() > index) {
+            entryBytes -= entries.removeLast().data().size();
         }
     }
 
@@ -291,11 +288,11 @@ final class EtcdLogReader {
 
     private static long number(UnknownFieldSet message, int field) {
         List<Long> found = message.getField(field).getVarintList();
-        return found.isEmpty() ? 0 : lastOf(found);
+        return found.isEmpty() ? 0 : found.getLast();
     }
 
     private static ByteString bytes(UnknownFieldSet message, int field) {
         List<ByteString> found = message.getField(field).getLengthDelimitedList();
-        return found.isEmpty() ? ByteString.EMPTY : lastOf(found);
+        return found.isEmpty() ? ByteString.EMPTY : found.getLast();
     }
 }

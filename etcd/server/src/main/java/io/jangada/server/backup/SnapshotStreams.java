@@ -3,7 +3,6 @@ package io.jangada.server.backup;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcd.SnapshotResponse;
-import io.jangada.network.internal.Daemons;
 import io.jangada.server.answer.LongAnswers;
 import io.jangada.server.call.internal.AnswerStream;
 import io.jangada.server.call.internal.RequestContext;
@@ -59,7 +58,7 @@ public final class SnapshotStreams implements AutoCloseable {
         this.streams = streams;
         this.threads = new ThreadPoolExecutor(OPEN_MAX, OPEN_MAX, IDLE_SECONDS, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(), // Only open backups add tasks.
-                Daemons.numbered("backup-" + member.config().name() + "-"));
+                Thread.ofPlatform().daemon().name("backup-" + member.config().name() + "-", 0).factory());
         threads.allowCoreThreadTimeOut(true);
     }
 

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.config;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.api.election.ElectionGrpc;
 import io.jangada.api.etcd.AuthGrpc;
 import io.jangada.api.etcd.ClusterGrpc;
@@ -123,7 +121,7 @@ public record ClientLimits(int connectionsMax, int rangesWaitingMax, long respon
             }
             long rate = atLeast("rate-limit-methods: " + sides[0], 1,
                     GoValues.number("--rate-limit-methods", sides[1].strip()));
-            rates.put(sides[0], clamp(rate, 1, Integer.MAX_VALUE));
+            rates.put(sides[0], Math.clamp(rate, 1, Integer.MAX_VALUE));
         }
         return rates;
     }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.config;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,7 +181,7 @@ public record FlagValues(Map<String, String> given, List<String> notes) {
 
     /** The value of a {@link Flag.Kind#NUMBER} as an int. Values that do not fit become the nearest int. */
     public int size(String name) throws ConfigException {
-        return clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);
+        return Math.clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
     /** The value of a {@link Flag.Kind#DURATION}. */

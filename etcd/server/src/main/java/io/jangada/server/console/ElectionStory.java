@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.console;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-
 import io.jangada.raftnode.trace.internal.ElectionStep;
 import io.jangada.raftnode.trace.internal.ElectionStep.Kind;
 import io.jangada.server.trace.internal.Step;
@@ -86,7 +84,7 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
                 campaign.add(step);
             }
         }
-        backwards(all.subList(0, all.indexOf(campaign.get(0)))).stream()
+        all.subList(0, all.indexOf(campaign.get(0))).reversed().stream()
                 .filter(step -> REASONS.contains(step.kind()) || step.kind() == Kind.FOLLOWS
                         || step.kind() == Kind.LEADER)
                 .findFirst().filter(step -> REASONS.contains(step.kind()))
@@ -106,7 +104,7 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
     }
 
     private Optional<Step> last(long member, Set<Kind> kinds, LongFunction<String> names) {
-        return backwards(recorded.getOrDefault(member, List.of())).stream()
+        return recorded.getOrDefault(member, List.of()).reversed().stream()
                 .filter(step -> kinds.contains(step.kind()) && step.peer() == winner
                         && step.term() == term)
                 .findFirst().map(step -> step(step, member, names, OptionalLong.empty()));

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.discovery;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -182,7 +180,7 @@ final class RegistryClient implements AutoCloseable {
                 .forTarget(HostLookup
                         .target(scheme < 0 ? address : address.substring(scheme + 3)))
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                        clamp(times.dial().toMillis(), 1, Integer.MAX_VALUE))
+                        Math.clamp(times.dial().toMillis(), 1, Integer.MAX_VALUE))
                 .keepAliveTime(times.keepalive().toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(times.keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS);
         boolean isEncrypted = address.startsWith("https://")

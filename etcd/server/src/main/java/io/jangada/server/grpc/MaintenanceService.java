@@ -27,7 +27,6 @@ import io.jangada.api.etcd.StatusResponse;
 import io.jangada.mvcc.KvHash;
 import io.jangada.mvcc.MvccException;
 import io.jangada.mvcc.ReadView;
-import io.jangada.network.internal.Daemons;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.TransferResult;
 import io.jangada.server.apply.Applier;
@@ -70,7 +69,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /** Runs one defragmentation at a time, apart from the readers. Its thread exists only while it is needed. */
     private final ThreadPoolExecutor defragmenter = new ThreadPoolExecutor(1, 1, 1,
             TimeUnit.SECONDS, new ArrayBlockingQueue<>(DEFRAGMENTS_WAITING_MAX),
-            Daemons.named("defragment"));
+            Thread.ofPlatform().daemon().name("defragment").factory());
 
     /**
      * Serves {@code member}.

@@ -1,10 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lease;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-import static io.jangada.raft.internal.Sequences.firstOf;
-import static io.jangada.raft.internal.Sequences.putLast;
-
 import io.jangada.api.etcd.LeaseCheckpoint;
 import io.jangada.mvcc.LeaseClock;
 import io.jangada.raftnode.Clock;
@@ -12,6 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Decides which leases need a checkpoint: those that have had no renewal and no checkpoint for an interval. So a lease that its client
@@ -27,7 +24,7 @@ final class CheckpointSchedule {
      * For each lease, the time of its next checkpoint. All have the same interval, so the earliest
      * is first.
      */
-    private final Map<Long, Long> dueNanos = new LinkedHashMap<>();
+    private final SequencedMap<Long, Long> dueNanos = new LinkedHashMap<>();
 
     /** A schedule for the deadlines of {@code clock}. With an {@code interval} of 0, no checkpoint is ever due. */
     CheckpointSchedule(LeaseClock clock, Clock time, Duration interval) {
@@ -50,14 +47,14 @@ final class CheckpointSchedule {
             return;
         }
         if (remainingNanos(id) > intervalNanos) {
-            putLast(dueNanos, id, time.nanos() + intervalNanos);
+            dueNanos.putLast(id, time.nanos() + intervalNanos);
         } else {
             dueNanos.remove(id);
         }
     }
 
     boolean isAnyDue() {
-        return !dueNanos.isEmpty() && isDue(firstOf(dueNanos.entrySet()));
+        return !dueNanos.isEmpty() && isDue(dueNanos.firstEntry());
     }
 
     /** At most {@code countMax} checkpoints, the longest overdue first. Each stays due until its {@link #restart}. */
@@ -73,7 +70,7 @@ final class CheckpointSchedule {
     /* Rounds up, so that no lease ends early. 0 would mean the full time. */
     private LeaseCheckpoint checkpoint(long id) {
         return LeaseCheckpoint.newBuilder().setID(id)
-                .setRemainingTTL(Math.max(1, ceilDiv(remainingNanos(id), SECOND_NANOS)))
+                .setRemainingTTL(Math.max(1, Math.ceilDiv(remainingNanos(id), SECOND_NANOS)))
                 .build();
     }
 

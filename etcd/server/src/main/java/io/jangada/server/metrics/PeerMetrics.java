@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.metrics;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.network.Network;
 import io.jangada.network.PeerStats;
 import io.jangada.network.PeerStats.RoundTrips;
@@ -95,7 +93,7 @@ record PeerMetrics(PrometheusRegistry registry, Network network, String self) {
                 buckets.bucket(bound, told.counts().get(i));
                 bound *= 2;
             }
-            return buckets.bucket(Double.POSITIVE_INFINITY, lastOf(told.counts())).build();
+            return buckets.bucket(Double.POSITIVE_INFINITY, told.counts().getLast()).build();
         }
     }
 }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.metrics;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -62,9 +60,9 @@ final class ProcessMetrics {
         List<String[]> found = lines(TRAFFIC).stream().filter(line -> line.startsWith("IpExt:"))
                 .map(line -> line.split(" ", -1)).toList();
         int at = found.size() == 2 ? Arrays.asList(found.get(0)).indexOf(name) : -1;
-        return at < 0 || at >= lastOf(found).length
+        return at < 0 || at >= found.getLast().length
                 ? OptionalDouble.empty()
-                : OptionalDouble.of(Double.parseDouble(lastOf(found)[at]));
+                : OptionalDouble.of(Double.parseDouble(found.getLast()[at]));
     }
 
     private static List<String> lines(Path file) {

@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.watch;
 
-import static io.jangada.raft.internal.Sequences.firstOf;
-import static io.jangada.raft.internal.Sequences.removeFirstEntry;
-
 import io.jangada.mvcc.Event;
 import io.jangada.mvcc.Watch;
 import io.jangada.server.internal.scheduler.Lane;
@@ -13,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -120,7 +118,7 @@ final class EventTurns {
     /** The watchers that wait for one lane, with the bytes that each needs. A line has at most one turn, or waits for one. */
     private final class Line {
         private final Lane lane;
-        private final Map<Watch, Long> waiting = new LinkedHashMap<>();
+        private final SequencedMap<Watch, Long> waiting = new LinkedHashMap<>();
         /** The watchers that share the turn, and have not used their part. */
         private final Map<Watch, Long> granted = new LinkedHashMap<>();
         private boolean hasAsked;
@@ -150,7 +148,7 @@ final class EventTurns {
         void ask() {
             if (!hasAsked && !waiting.isEmpty()) {
                 hasAsked = true;
-                ticket.ask(lane, firstOf(waiting.entrySet()).getValue(), loop, this::begin);
+                ticket.ask(lane, waiting.firstEntry().getValue(), loop, this::begin);
             }
         }
 
@@ -159,8 +157,8 @@ final class EventTurns {
             turn = given;
             turnBytes = 0;
             while (!waiting.isEmpty() && (granted.isEmpty()
-                    || turnBytes + firstOf(waiting.entrySet()).getValue() <= READY_BYTES)) {
-                Map.Entry<Watch, Long> next = removeFirstEntry(waiting);
+                    || turnBytes + waiting.firstEntry().getValue() <= READY_BYTES)) {
+                Map.Entry<Watch, Long> next = waiting.pollFirstEntry();
                 granted.put(next.getKey(), next.getValue());
                 turnBytes += next.getValue();
                 offersDue++;

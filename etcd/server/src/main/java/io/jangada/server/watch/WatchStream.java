@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.watch;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status;
@@ -199,7 +197,7 @@ final class WatchStream {
 
     /** The revision for a header, if the client may lack the events from {@code next} on. */
     private long before(long next) {
-        return clamp(next - 1, 1, member.store().revision());
+        return Math.clamp(next - 1, 1, member.store().revision());
     }
 
     private void refuse(WatchCreateRequest request, @Nullable String reason) {

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.auth;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -140,8 +139,8 @@ final class AccessGuardTest {
 
         assertThat(kept.get(0).call(AccessGuard::currentRefusal))
                 .contains(EtcdError.PERMISSION_DENIED);
-        assertThat(lastOf(kept).call(AccessGuard::currentRefusal)).isEmpty();
-        assertThat(lastOf(kept).call(Caller::current).user()).isEqualTo("u");
+        assertThat(kept.getLast().call(AccessGuard::currentRefusal)).isEmpty();
+        assertThat(kept.getLast().call(Caller::current).user()).isEqualTo("u");
     }
 
     @Test
@@ -581,7 +580,7 @@ final class AccessGuardTest {
 
         fixture.waiting.get(0).run();
         fixture.attach(utf8("own/key"));
-        lastOf(fixture.waiting).run();
+        fixture.waiting.getLast().run();
 
         assertThat(denied.closedWith).isEqualTo(EtcdError.PERMISSION_DENIED.status());
         assertThat(permitted.received).containsExactly(put);

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.discovery;
 
-import io.jangada.network.internal.Daemons;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -30,7 +29,7 @@ final class SrvServer implements AutoCloseable {
 
     SrvServer() throws IOException {
         socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-        Daemons.named("srv").newThread(this::run).start();
+        Thread.ofPlatform().daemon().name("srv").start(this::run);
     }
 
     String url() {

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.files;
 
-import static io.jangada.raft.internal.Sequences.backwards;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -222,7 +221,7 @@ public final class FileFaults {
 
     private static void delete(Path tree) throws IOException {
         try (Stream<Path> all = Files.walk(tree)) {
-            for (Path one : backwards(all.toList())) {
+            for (Path one : all.toList().reversed()) {
                 Files.delete(one);
             }
         }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -119,7 +118,7 @@ class KeepAliveStreamTest {
     @Test
     void leaseExtendedByTheNextLeaderIsRenewed() {
         renewWhileItIsRevoked();
-        elect(lastOf(members));
+        elect(members.getLast());
         elect(members.get(0));
         assertThat(loops.runUntil(() -> !client.told().isEmpty(), LONG)).isTrue();
         assertThat(client.told().get(0).getTTL()).isEqualTo(TTL_SECONDS);

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -605,7 +604,7 @@ class Http2ServerTest {
     private void answer(int stream, int valueBytes) {
         begin(stream, headers(RANGE));
         send(stream, message(0), true);
-        var call = lastOf(calls).call;
+        var call = calls.getLast().call;
         call.sendHeaders(new Metadata());
         call.sendMessage(value(valueBytes));
         call.close(Status.OK, new Metadata());

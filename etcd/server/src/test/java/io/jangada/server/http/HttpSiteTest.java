@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.http;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -375,7 +374,7 @@ class HttpSiteTest {
                     "{\"peerURLs\":[\"http://127.0.0.1:3\"],\"isLearner\":true}");
             assertThat(added.statusCode()).as(added.body()).isEqualTo(200);
             ids.add(added.body().replaceAll(".*\"member\":\\{\"ID\":(\"\\d+\").*", "$1"));
-            assertThat(post(port, "/v3/cluster/member/remove", "{\"ID\":" + lastOf(ids) + "}")
+            assertThat(post(port, "/v3/cluster/member/remove", "{\"ID\":" + ids.getLast() + "}")
                     .statusCode()).isEqualTo(200);
         }
         assertThat(ids).doesNotHaveDuplicates();

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.leader;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.AskResult;
@@ -40,7 +39,7 @@ class SlowLeaderTest {
                         new ClusterChanges(follower, peer -> true)),
                 (leader, question, patience) -> {
                     asked.add(new CompletableFuture<>());
-                    return lastOf(asked);
+                    return asked.getLast();
                 });
     }
 
@@ -53,7 +52,7 @@ class SlowLeaderTest {
         calls.ask(RENEWAL, answers::add);
         assertThat(loops.runUntil(() -> asked.size() == 3, LONG)).isTrue();
         asked.get(0).complete(answered(RENEWED));
-        lastOf(asked).complete(answered(new LeaderAnswer.Time(OptionalLong.empty())));
+        asked.getLast().complete(answered(new LeaderAnswer.Time(OptionalLong.empty())));
         loops.runFor(LONG);
         assertThat(answers).containsExactly(RENEWED);
         assertThat(asked).hasSize(3);
@@ -74,7 +73,7 @@ class SlowLeaderTest {
         calls.ask(RENEWAL, answers::add);
         loops.runFor(Duration.ofMillis(1));
         while (answers.isEmpty()) {
-            lastOf(asked).complete(new AskResult.Refused());
+            asked.getLast().complete(new AskResult.Refused());
             loops.runFor(Duration.ofMillis(60));
         }
         assertThat(answers).containsExactly(new LeaderAnswer.Failed(EtcdError.TIMEOUT));

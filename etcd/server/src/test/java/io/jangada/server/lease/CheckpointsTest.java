@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lease;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static io.jangada.server.apply.AppliedLog.grant;
 import static io.jangada.server.apply.AppliedLog.raise;
 import static io.jangada.server.apply.AppliedLog.revoke;
@@ -170,7 +169,7 @@ class CheckpointsTest {
         cluster.apply(revoke(LEASE));
         List<Long> ids = LongStream.range(-10L * Checkpoints.LEASES_PER_ENTRY, 0).boxed().toList();
         cluster.until(
-                lastOf(ids.stream().map(id -> cluster.propose(grant(id, TTL))).toList())::isDone);
+                ids.stream().map(id -> cluster.propose(grant(id, TTL))).toList().getLast()::isDone);
         long before = cluster.lastIndex();
         cluster.advance(INTERVAL_SECONDS);
         cluster.pass(1);
@@ -190,6 +189,6 @@ class CheckpointsTest {
         List<CompletableFuture<Long>> waiting = Stream.generate(() -> cluster.renew(LEASE))
                 .limit(Checkpoints.WAITING_MAX).toList();
         assertThat(cluster.await(cluster.renew(LEASE))).isEqualTo(AGAIN);
-        assertThat(cluster.await(lastOf(waiting))).isEqualTo(TTL);
+        assertThat(cluster.await(waiting.getLast())).isEqualTo(TTL);
     }
 }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lease;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static io.jangada.server.apply.AppliedLog.grant;
 import static io.jangada.server.apply.AppliedLog.publish;
 import static io.jangada.server.apply.AppliedLog.put;
@@ -60,9 +59,9 @@ class ExpiryTest {
     @Test
     void smallLeasesShareARoundUpToTheLimit() {
         cluster.moveLeaderTo(2);
-        cluster.until(lastOf(LongStream.rangeClosed(1, Expiry.LEASES_MAX + 1)
+        cluster.until(LongStream.rangeClosed(1, Expiry.LEASES_MAX + 1)
                 .mapToObj(id -> cluster.propose(grant(id, 60)))
-                .toList())::isDone);
+                .toList().getLast()::isDone);
         cluster.commitUnapplied(2, put("before", 1, 0));
         long before = cluster.lastIndex();
         cluster.advance(60);

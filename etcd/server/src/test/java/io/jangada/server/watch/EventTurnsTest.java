@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.watch;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -407,9 +406,9 @@ class EventTurnsTest {
                             .setKey(ByteString.copyFromUtf8(prefix))
                             .setRangeEnd(ByteString.copyFromUtf8(prefix + "z"))
                             .setStartRevision(fromRevision).setProgressNotify(true)
-                            .setPrevKv(lastOf(watchers).withPrevious))
+                            .setPrevKv(watchers.getLast().withPrevious))
                     .build());
-            return lastOf(watchers);
+            return watchers.getLast();
         }
 
         void requestProgress() {

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.watch;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -121,7 +120,7 @@ class WatchStreamTest {
         for (WatchResponse told : client.told()) {
             assertThat(told.getEvents(0).getKv().getModRevision()).isGreaterThan(header);
             header = told.getHeader().getRevision();
-            assertThat(lastOf(told.getEventsList()).getKv().getModRevision())
+            assertThat(told.getEventsList().getLast().getKv().getModRevision())
                     .isLessThanOrEqualTo(header);
         }
     }

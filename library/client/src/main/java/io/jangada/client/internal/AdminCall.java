@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client.internal;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.network.HostPort;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Member;
@@ -52,7 +50,7 @@ public record AdminCall(Verb verb, long leaving, List<Member> members, String na
         return new AdminCall(Verb.valueOf(in.sizedBytes().toUtf8()), in.int64(),
                 in.list(1, () -> member(in, ADDRESSES_MAX)),
                 in.sizedBytes().toUtf8(),
-                Duration.ofMillis(clamp(in.int64(), 1, WITHIN_MILLIS_MAX)));
+                Duration.ofMillis(Math.clamp(in.int64(), 1, WITHIN_MILLIS_MAX)));
     }
 
     static void write(Member member, FieldWriter out) {

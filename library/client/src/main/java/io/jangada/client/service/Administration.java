@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client.service;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -142,7 +141,7 @@ final class Administration {
         Map<Long, List<Member>> rosters = new TreeMap<>();
         for (RaftNode<?> node : nodes) {
             details.add(node.details());
-            rosters.put(lastOf(details).group(), node.members());
+            rosters.put(details.getLast().group(), node.members());
         }
         List<Member> members = nodes.isEmpty()
                 ? formerMembers

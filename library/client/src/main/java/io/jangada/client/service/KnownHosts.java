@@ -1,10 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client.service;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-import static io.jangada.raft.internal.Sequences.putLast;
-import static io.jangada.raft.internal.Sequences.removeFirstEntry;
-
 import io.jangada.client.internal.Arguments;
 import io.jangada.client.internal.HostAddress;
 import io.jangada.client.internal.Placement;
@@ -55,15 +51,15 @@ final class KnownHosts {
         if (members.isEmpty()) {
             return; // This member joins, and knows nothing newer.
         }
-        members.forEach(member -> putLast(seen, member.id(), member));
+        members.forEach(member -> seen.putLast(member.id(), member));
         while (seen.size() > Placement.HOSTS_MAX) {
-            present.remove(removeFirstEntry(seen).getKey());
+            present.remove(seen.pollFirstEntry().getKey());
         }
         List<Long> ids = members.stream().map(Member::id).toList();
         present.addAll(ids);
-        putLast(lastMembers, group, ids);
+        lastMembers.putLast(group, ids);
         if (lastMembers.size() > GROUPS_MAX) {
-            removeFirstEntry(lastMembers);
+            lastMembers.pollFirstEntry();
         }
     }
 
@@ -80,7 +76,7 @@ final class KnownHosts {
     }
 
     private synchronized List<Member> latestFirst() {
-        return backwards(seen.values());
+        return List.copyOf(seen.sequencedValues().reversed());
     }
 
     private Set<Long> retired(long group) {

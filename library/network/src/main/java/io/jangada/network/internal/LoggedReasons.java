@@ -1,14 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.internal;
 
-import static io.jangada.raft.internal.Sequences.addLast;
-import static io.jangada.raft.internal.Sequences.removeFirst;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.regex.Pattern;
 
 /**
@@ -24,7 +21,7 @@ public final class LoggedReasons {
 
     private final InstantSource clock;
     /** The reason that has not occurred for the longest time comes first. */
-    private final Set<String> logged = new LinkedHashSet<>();
+    private final SequencedSet<String> logged = new LinkedHashSet<>();
     private Instant minuteStart = Instant.EPOCH;
     private int linesInMinute;
 
@@ -42,9 +39,9 @@ public final class LoggedReasons {
         if (isNew && !takeLine()) {
             return false;
         }
-        addLast(logged, kind);
+        logged.addLast(kind);
         if (logged.size() > REASONS_MAX) {
-            removeFirst(logged);
+            logged.removeFirst();
         }
         return isNew;
     }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tcp;
 
-import io.jangada.network.internal.Daemons;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -43,7 +42,7 @@ public record TcpRuntime(EventLoopGroup loops, Executor blocking, RandomGenerato
     public static TcpRuntime standalone() {
         var loops = NettyLoops.create(1, new DefaultThreadFactory("network", true));
         var blocking = Executors.newCachedThreadPool(
-                Daemons.numbered("network-blocking-"));
+                Thread.ofPlatform().daemon().name("network-blocking-", 0).factory());
         return new TcpRuntime(loops, blocking, new SplittableRandom(), InstantSource.system());
     }
 

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertPathValidatorException;
@@ -61,7 +59,7 @@ record PathRules(TrustedPaths.Role role, Instant now) {
                     || (i < last && AuthorityLimits.hasUncheckedNames(issuer));
         }
         if (needsWholePath) {
-            validate(path.subList(0, last), lastOf(path));
+            validate(path.subList(0, last), path.getLast());
         }
     }
 

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-
 import io.jangada.network.internal.NettyCheck;
 import io.jangada.network.internal.ReloadedFiles;
 import io.netty.channel.Channel;
@@ -69,7 +67,7 @@ public final class TlsContexts {
         this.tls = tls;
         this.blocking = blocking;
         this.named = new AtMost(NAMED_HANDSHAKES_MAX, blocking);
-        this.computing = new AtMost(ceilDiv(Runtime.getRuntime().availableProcessors(), 2),
+        this.computing = new AtMost(Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2),
                 blocking);
         this.clock = clock;
         this.lookedMillis = new AtomicLong(clock.millis());

@@ -2,7 +2,6 @@
 package io.jangada.network.tls;
 
 import static io.jangada.network.tls.PathRules.name;
-import static io.jangada.raft.internal.Sequences.lastOf;
 
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -119,7 +118,7 @@ final class TrustedPaths {
 
         /** Whether {@code path}, which begins with the shown certificate, can be extended to a valid one. */
         boolean completes(List<X509Certificate> path) {
-            X500Principal issuer = lastOf(path).getIssuerX500Principal();
+            X500Principal issuer = path.getLast().getIssuerX500Principal();
             for (X509Certificate authority : authoritiesNamed(issuer)) {
                 if (isValid(extended(path, authority))) {
                     return true;
@@ -162,7 +161,7 @@ final class TrustedPaths {
             return new CertificateException(name(chain.get(0))
                     + " is not signed by a trusted CA: "
                     + (reason == null
-                            ? "the last issuer is " + lastOf(chain).getIssuerX500Principal()
+                            ? "the last issuer is " + chain.getLast().getIssuerX500Principal()
                             : reason.getMessage()));
         }
     }

@@ -1,13 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.network.tls.TestAuthority.Wish;
-import io.jangada.raft.internal.Sequences;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -83,8 +81,7 @@ class TrustedPathsTest {
                 certificates(team, user, host.isEmpty() ? Wish.of(key) : Wish.of(key, host)));
         path.addAll(TlsFiles.certificates(root.file()));
 
-        URL[] own = {PathRules.class.getProtectionDomain().getCodeSource().getLocation(),
-            Sequences.class.getProtectionDomain().getCodeSource().getLocation()};
+        URL[] own = {PathRules.class.getProtectionDomain().getCodeSource().getLocation()};
         try (var alone = new URLClassLoader(own, ClassLoader.getPlatformClassLoader())) {
             Throwable refusal = catchThrowable(
                     () -> check(hasBouncyCastle ? getClass().getClassLoader() : alone, path));
@@ -111,7 +108,7 @@ class TrustedPathsTest {
                 .with(new Extension(Extension.nameConstraints, isCritical,
                         new NameConstraints(permitted, null).getEncoded())));
         List<X509Certificate> chain = certificates(team, user, Wish.of(key));
-        TrustedPaths paths = new TrustedPaths(List.of(lastOf(chain)), InstantSource.system());
+        TrustedPaths paths = new TrustedPaths(List.of(chain.getLast()), InstantSource.system());
 
         Throwable refusal = catchThrowable(() -> paths
                 .check(new X509Certificate[]{chain.get(0)}, TrustedPaths.Role.CLIENT));

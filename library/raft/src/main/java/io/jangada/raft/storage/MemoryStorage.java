@@ -1,6 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft.storage;
-import static io.jangada.raft.internal.Sequences.lastOf;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
@@ -135,7 +134,7 @@ public final class MemoryStorage implements Storage {
      * @throws io.jangada.raft.model.InvariantViolation if there would be a gap
      */
     public void append(List<Entry> added) {
-        if (added.isEmpty() || lastOf(added).index() < firstIndex()) {
+        if (added.isEmpty() || added.getLast().index() < firstIndex()) {
             return;
         }
         int compacted = (int) Math.max(0, firstIndex() - added.get(0).index());

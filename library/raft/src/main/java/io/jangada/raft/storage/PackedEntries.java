@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft.storage;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.Invariant;
 import java.util.ArrayList;
@@ -32,7 +30,7 @@ final class PackedEntries {
 
     /** The last index. The list must not be empty. */
     long last() {
-        return lastOf(slabs).last();
+        return slabs.getLast().last();
     }
 
     /** The size of the entries, including removed ones in the first array. */
@@ -46,12 +44,12 @@ final class PackedEntries {
                 "log entries are not consecutive: index %s follows index %s",
                 entry.index(), isEmpty() ? 0 : last());
         int size = entry.data().size();
-        if (isEmpty() || !lastOf(slabs).fits(size)) {
+        if (isEmpty() || !slabs.getLast().fits(size)) {
             Slab next = pool.take(size, bytes);
             next.begin(entry.index());
             slabs.add(next);
         }
-        lastOf(slabs).add(entry);
+        slabs.getLast().add(entry);
         bytes += Slab.ENTRY_BYTES + size;
     }
 

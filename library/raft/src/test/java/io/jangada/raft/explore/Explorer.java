@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft.explore;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-
 import io.jangada.raft.explore.Local.Step;
 import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.quorum.IdSet;
@@ -253,7 +251,7 @@ final class Explorer {
         for (int at = to; parents[at] >= 0; at = parents[at]) {
             way.add(describe(events[at] >>> 28, events[at] & ((1 << 28) - 1)));
         }
-        return "\n" + String.join("\n", backwards(way));
+        return "\n" + String.join("\n", way.reversed());
     }
 
     private String describe(int member, int event) {

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft.explore;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-
 import io.jangada.raft.explore.Local.Step;
 import io.jangada.raft.explore.Member.Durable;
 import io.jangada.raft.model.Entry;
@@ -187,7 +185,7 @@ final class Table {
         }
         var core = new Member(member + 1L, scope, state.base);
         write(core, at.writes);
-        for (Local each : backwards(way)) {
+        for (Local each : way.reversed()) {
             if (each.input != null) {
                 core.take(each.input);
                 write(core, each.writes);

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft.node;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.LocalEvent;
@@ -181,7 +180,7 @@ final class NodeStartTest {
         for (long index = 1; index <= 10; index++) {
             entries.add(entry(1, index, "a"));
         }
-        long limit = Entry.encodedBytes(entries) - lastOf(entries).encodedBytes() - 1;
+        long limit = Entry.encodedBytes(entries) - entries.getLast().encodedBytes() - 1;
         storage.append(entries);
         storage.append(List.of(entry(1, 11, "boom")));
         storage.setHardState(new HardState(1, 1, 10));

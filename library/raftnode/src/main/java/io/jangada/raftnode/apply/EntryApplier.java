@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.apply;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.StorageApply;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
@@ -363,7 +361,7 @@ public final class EntryApplier<R> implements AppliedIndex {
      */
     private int applyFrom(int begin) {
         CommandBatch batch = new CommandBatch(commands, begin, loop);
-        timeline.applying(lastOf(commands).index());
+        timeline.applying(commands.getLast().index());
         List<R> results = apply(batch);
         int count = results.size();
         Invariant.check(count > 0 && count <= batch.size(),

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.checks;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.SessionStateMachine;
@@ -51,7 +49,7 @@ public record FailureLog(Group group, StateMachine<?> machine, @Nullable Command
             return fields(current.get());
         }
         // Only its author knows whether another state machine applies each command as it reads it.
-        return fields(batch.get(0)) + " lastIndex=" + lastOf(batch).index()
+        return fields(batch.get(0)) + " lastIndex=" + batch.getLast().index()
                 + current.map(read -> " lastRead=" + read.id()).orElse("");
     }
 

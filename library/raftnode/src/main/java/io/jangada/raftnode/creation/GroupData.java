@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.creation;
 
-import static io.jangada.wal.internal.Futures.failureOf;
-
 import io.jangada.raft.StorageAppend;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
@@ -30,6 +28,7 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -218,11 +217,13 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop,
             throw new InterruptedIOException(
                     "interrupted while waiting for a WAL write of group " + group);
         }
-        return switch (failureOf(writing)) {
-            case null -> writing.join();
+        if (writing.state() != Future.State.FAILED) {
+            return writing.join();
+        }
+        switch (writing.exceptionNow()) {
             case IOException failed -> throw failed;
             case RuntimeException failed -> throw failed;
             case Throwable failed -> throw new IllegalStateException(failed);
-        };
+        }
     }
 }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.disaster;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
@@ -323,7 +321,7 @@ public final class RecoveryPlanner {
         while (index <= own.last().index()) {
             List<Entry> page = stored.read(index, PAGE_BYTES);
             page.forEach(entry -> addTerm(terms, entry.id()));
-            index = lastOf(page).index() + 1;
+            index = page.getLast().index() + 1;
         }
         return terms;
     }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.gossip;
 
-import static io.jangada.raft.internal.Sequences.addLast;
-
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -12,7 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
@@ -31,7 +29,7 @@ public final class RecoveryNotices {
     /** What one run of a peer still has to confirm. */
     private static final class Backlog {
         private final Run run;
-        private final Set<Long> groups = new LinkedHashSet<>();
+        private final SequencedSet<Long> groups = new LinkedHashSet<>();
         private long seenChange;
 
         Backlog(Run run) {
@@ -81,7 +79,7 @@ public final class RecoveryNotices {
         }
         List<Long> turn = backlog.groups.stream().limit(NOTICES_MAX).toList();
         for (long group : turn) {
-            addLast(backlog.groups, group);
+            backlog.groups.addLast(group);
         }
         return turn;
     }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.BasicStatus;
 import io.jangada.raft.ConfChangeRefusal;
 import io.jangada.raft.DropReason;
@@ -399,7 +397,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
 
     private void applied(GroupEvent.Applied done) {
         boolean isLogFull = parts.log.applied(done, parts.snapshots.stateBytes());
-        long term = lastOf(lastOf(done.applies()).entries()).term();
+        long term = done.applies().getLast().entries().getLast().term();
         parts.proposals.lost().applied(term);
         parts.group.termApplied(term);
         parts.snapshots.applied(done.index(), isLogFull);

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.Ready;
 import io.jangada.raft.model.Entry;
 import io.jangada.raftnode.protocol.internal.Envelope;
@@ -27,7 +25,7 @@ final class LogListeners {
             tell(listeners.get(i), ready);
         }
         if (!ready.entries().isEmpty()) {
-            lastIndex = lastOf(ready.entries()).index();
+            lastIndex = ready.entries().getLast().index();
         }
     }
 

@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import java.util.List;
 
 /**
@@ -38,9 +35,9 @@ final class LeaderSurplus {
         }
         long sum = own + counts.stream().mapToLong(Integer::longValue).sum();
         int hosts = counts.size() + 1;
-        long toMean = Math.min(own - Math.floorDiv(sum, hosts), ceilDiv(sum, hosts) - lowest);
+        long toMean = Math.min(own - Math.floorDiv(sum, hosts), Math.ceilDiv(sum, hosts) - lowest);
         stillRounds = toMean <= 0 && counts.equals(lastCounts) ? stillRounds + 1 : 0;
         lastCounts = counts;
-        return clamp(toMean, 0, half);
+        return Math.clamp(toMean, 0, half);
     }
 }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.log;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.confchange.internal.Changed;
 import io.jangada.raft.confchange.internal.Changer;
 import io.jangada.raft.confchange.internal.ConfChangeException;
@@ -83,7 +81,7 @@ public record LogTail(AppliedState base, List<Entry> entries) {
 
     /** The last entry. */
     public EntryId last() {
-        return entries.isEmpty() ? base.last() : lastOf(entries).id();
+        return entries.isEmpty() ? base.last() : entries.getLast().id();
     }
 
     /** The members after the last entry. */
@@ -144,7 +142,7 @@ public record LogTail(AppliedState base, List<Entry> entries) {
             own.addSuppressed(new IllegalStateException(
                     "the state machine failed to apply a batch of entries index="
                             + batch.get(0).index() + " term="
-                            + batch.get(0).term() + " lastIndex=" + lastOf(batch).index()));
+                            + batch.get(0).term() + " lastIndex=" + batch.getLast().index()));
             throw own;
         }
     }

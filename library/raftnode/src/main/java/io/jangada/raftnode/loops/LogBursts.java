@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.loops;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raftnode.EventLoop;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -74,7 +72,7 @@ public final class LogBursts implements LogLevels {
         }
         LOGGER.log(kind.level(), "in more groups: " + kind.event() + " member="
                 + Long.toHexString(member) + " groups=" + groups.size() + " lowest="
-                + groups.get(0) + " highest=" + lastOf(groups));
+                + groups.get(0) + " highest=" + groups.getLast());
         return true;
     }
 

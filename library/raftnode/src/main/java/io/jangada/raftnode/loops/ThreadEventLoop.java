@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.loops;
 
-import io.jangada.network.internal.Daemons;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import java.util.PriorityQueue;
@@ -80,7 +79,7 @@ public final class ThreadEventLoop implements EventLoop {
     public ThreadEventLoop(String name, Clock clock, Consumer<Throwable> failed) {
         this.clock = clock;
         this.failed = failed;
-        thread = Daemons.named(name).newThread(this::run);
+        thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
         holder = new AtomicReference<>(thread);
     }
 

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.network.Network;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
@@ -75,7 +73,7 @@ final class Forwarding implements MembershipStep {
         term = group.status().term();
         sentIndex = view.core().basic().hardState().commit();
         Duration patience = group.config().proposalTimeout().multipliedBy(PROPOSAL_TIMEOUTS)
-                .plusNanos(clamp(change.within().toNanos(), 0, FOREVER_NANOS));
+                .plusNanos(Math.clamp(change.within().toNanos(), 0, FOREVER_NANOS));
         CompletableFuture<AskResult> answer = questions.ask(leader, this::message, patience);
         var unusedEnd = answer.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
         return answer;

@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.peers;
 
-import static io.jangada.raft.internal.Sequences.putLast;
-import static io.jangada.raft.internal.Sequences.removeFirstEntry;
-
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -14,7 +11,7 @@ import io.jangada.wal.disk.Disk;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
@@ -44,7 +41,7 @@ public final class FormerGroups {
     private final long memberId;
     private final AddressFile file;
     private final Executor fileWork;
-    private final Map<Long, LastMembers> groups = new LinkedHashMap<>();
+    private final SequencedMap<Long, LastMembers> groups = new LinkedHashMap<>();
 
     /** Reads the file in {@code directory}. */
     public FormerGroups(long memberId, Disk disk, Path directory, Executor fileWork) {
@@ -67,9 +64,9 @@ public final class FormerGroups {
     }
 
     public synchronized void add(LastMembers last) {
-        putLast(groups, last.group(), last);
+        groups.putLast(last.group(), last);
         if (groups.size() > COUNT_MAX) {
-            removeFirstEntry(groups);
+            groups.pollFirstEntry();
         }
         if (file.changed()) {
             fileWork.execute(() -> file.flush(this::encode));

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.peers;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.protocol.internal.PeerMessage.HostHeartbeat;
@@ -100,7 +98,7 @@ final class HeartbeatExchange {
 
     void receive(HostHeartbeat heartbeat) {
         silentNanos = 0;
-        intervalNanos = clamp(heartbeat.intervalNanos(), INTERVAL_NANOS_MIN, intervalNanos);
+        intervalNanos = Math.clamp(heartbeat.intervalNanos(), INTERVAL_NANOS_MIN, intervalNanos);
         RowChanges changes = heartbeat.changes();
         copy.apply(changes);
         alive(!heartbeat.isStalled());

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.proposals;
 
-import static io.jangada.raft.internal.Sequences.removeFirst;
-
 import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Clock;
@@ -98,7 +96,7 @@ public final class OwnSession implements GroupPart {
         // The group keeps every result from the oldest open call on, so the distance to that call has the limit.
         while (session != NONE && !waiting.isEmpty()
                 && (numbered.isEmpty() || nextNumber - numbered.firstKey() < Session.OPEN_MAX)) {
-            Call call = removeFirst(waiting);
+            Call call = waiting.removeFirst();
             call.session = session;
             call.number = nextNumber++;
             numbered.put(call.number, call);

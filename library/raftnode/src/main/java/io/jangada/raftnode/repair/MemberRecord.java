@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.repair;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Run;
@@ -114,7 +111,7 @@ public final class MemberRecord {
         out.map(peers, run -> run.write(out));
         out.map(Maps.first(losses, LOSSES_MAX), wasVoter -> out.int64(0).flag(wasVoter));
         out.list(lostRuns, run -> run.write(out.int64(isProvisional ? PROVISIONAL : HAS_VOTED)));
-        int logsPerPeer = LOGS_MAX / clamp(logs.size(), 1, PEERS_MAX);
+        int logsPerPeer = LOGS_MAX / Math.clamp(logs.size(), 1, PEERS_MAX);
         out.map(Maps.first(logs, PEERS_MAX), peer -> {
             peer.run().write(out);
             out.map(Maps.first(new TreeMap<>(peer.durable()), logsPerPeer), out::entryId);
@@ -138,7 +135,7 @@ public final class MemberRecord {
 
     /** The current run. */
     public Run run() {
-        return new Run(runNumber, lastOf(nonces));
+        return new Run(runNumber, nonces.getLast());
     }
 
     /**

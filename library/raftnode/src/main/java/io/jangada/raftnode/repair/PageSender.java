@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.repair;
 
-import static io.jangada.raft.internal.Sequences.removeFirst;
-
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
@@ -17,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,7 @@ final class PageSender {
     private final Witnesses witnesses;
     private final Map<Long, ReportedGroup> shared = new HashMap<>();
     /** The groups for the next pages, the longest wait first. */
-    private final Set<Long> due = new LinkedHashSet<>();
+    private final SequencedSet<Long> due = new LinkedHashSet<>();
     /** The groups that must report again once the peer has accepted this run. Only then do its promises and bindings count. */
     private final Set<Long> refused = new TreeSet<>();
     private @Nullable Open open;
@@ -104,7 +103,7 @@ final class PageSender {
         Map<Long, GroupReport> reports = new HashMap<>();
         Set<Long> gone = new HashSet<>();
         for (int i = 0; i < ReportPage.GROUPS_MAX && !due.isEmpty(); i++) {
-            long id = removeFirst(due);
+            long id = due.removeFirst();
             ReportedGroup group = shared.get(id);
             if (group == null) {
                 gone.add(id);

@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.repair;
 
-import static io.jangada.raft.internal.Sequences.addLast;
-import static io.jangada.raft.internal.Sequences.firstOf;
-
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Electorate;
@@ -15,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -57,7 +55,7 @@ public final class PagedReports {
     /** The groups that report at the end of this second. */
     private final Set<Long> moved = new TreeSet<>();
     /** The groups that are ASKING or only lack their state, in the order of their turns. */
-    private final Set<Long> asking = new LinkedHashSet<>();
+    private final SequencedSet<Long> asking = new LinkedHashSet<>();
     /** By peer, the groups about which it reports, although it is no member. */
     private final Map<Long, Set<Long>> outside = new HashMap<>();
     /**
@@ -177,8 +175,8 @@ public final class PagedReports {
         deserted.clear();
         moved.addAll(file.saved().losses.keySet());
         for (int i = Math.min(asking.size(), REPEATED_ASKS_MAX); i > 0; i--) {
-            moved.add(firstOf(asking));
-            addLast(asking, firstOf(asking));
+            moved.add(asking.getFirst());
+            asking.addLast(asking.getFirst());
         }
         moved.forEach(this::report);
         moved.clear();

@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.FileDisk;
@@ -60,7 +57,7 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
 
     /** Whether the application's directory is empty. */
     boolean isEmpty() {
-        return lastOf(items).name().equals(STATE);
+        return items.getLast().name().equals(STATE);
     }
 
     FileTree withChecksums(BooleanSupplier isCancelled) throws IOException {
@@ -161,7 +158,7 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
     static long blockBytes(Manifest.Item item) {
         return item.isDirectory()
                 ? BLOCK_BYTES
-                : ceilDiv(item.bytes(), BLOCK_BYTES) * BLOCK_BYTES;
+                : Math.ceilDiv(item.bytes(), BLOCK_BYTES) * BLOCK_BYTES;
     }
 
     /* A disk would call fsync for each directory, which the application's copy does not need. */

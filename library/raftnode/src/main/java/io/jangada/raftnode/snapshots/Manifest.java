@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.state.SendableSnapshot;
@@ -253,7 +251,7 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
             if (!isTree) {
                 checkName(file.name());
             }
-            if (i > 0 && file.name().compareTo(lastOf(files).name()) <= 0) {
+            if (i > 0 && file.name().compareTo(files.getLast().name()) <= 0) {
                 throw new InvalidFilesException(
                         "malformed snapshot: its manifest lists the file " + file.name()
                                 + " twice or out of order");

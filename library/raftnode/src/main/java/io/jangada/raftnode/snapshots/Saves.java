@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import static io.jangada.raft.internal.Sequences.backwards;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.raft.model.EntryId;
@@ -98,7 +97,7 @@ public final class Saves {
     /* Release 0.5.0 gave a member that missed its saves an empty one. That must not hide a save which the operator puts back. */
     private @Nullable StoredSave find() throws IOException {
         StoredSave empty = null;
-        for (Path directory : backwards(sets.complete().toList())) {
+        for (Path directory : sets.complete().toList().reversed()) {
             StoredSave kept = read(directory);
             if (!Generations.isEmptyStart(kept.manifest().at().last())) {
                 return kept;

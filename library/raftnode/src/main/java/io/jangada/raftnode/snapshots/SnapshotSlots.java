@@ -1,14 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import static io.jangada.raft.internal.Sequences.removeFirstEntry;
-
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Lets only a few groups of a host make snapshots at once. When a new member joins, all groups want one. Each would take a copy of its
@@ -23,7 +22,7 @@ public final class SnapshotSlots {
     private final Clock clock;
     /** When each group got its slot. */
     private final Map<Long, Long> takenNanos = new HashMap<>();
-    private final Map<Long, Runnable> waiting = new LinkedHashMap<>();
+    private final SequencedMap<Long, Runnable> waiting = new LinkedHashMap<>();
     private boolean isScheduled;
 
     public SnapshotSlots(EventLoop nodeLoop, Clock clock) {
@@ -53,7 +52,7 @@ public final class SnapshotSlots {
         long nowNanos = clock.nanos();
         takenNanos.values().removeIf(taken -> nowNanos - taken >= HELD_MAX.toNanos());
         while (takenNanos.size() < COUNT && !waiting.isEmpty()) {
-            Map.Entry<Long, Runnable> next = removeFirstEntry(waiting);
+            Map.Entry<Long, Runnable> next = waiting.pollFirstEntry();
             takenNanos.put(next.getKey(), nowNanos);
             next.getValue().run();
         }

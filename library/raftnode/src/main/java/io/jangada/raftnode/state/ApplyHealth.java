@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.state;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-
 import io.jangada.raft.BasicStatus;
 import java.time.Duration;
 
@@ -42,8 +40,8 @@ public final class ApplyHealth {
 
     /** @param tick the length of a tick */
     ApplyHealth(Duration tick) {
-        patienceTicks = ceilDiv(PATIENCE_CHECKS * CHECK_INTERVAL.toNanos(), tick.toNanos());
-        restTicks = ceilDiv(REST.toNanos(), tick.toNanos());
+        patienceTicks = Math.ceilDiv(PATIENCE_CHECKS * CHECK_INTERVAL.toNanos(), tick.toNanos());
+        restTicks = Math.ceilDiv(REST.toNanos(), tick.toNanos());
         patienceEndTick = patienceTicks;
     }
 

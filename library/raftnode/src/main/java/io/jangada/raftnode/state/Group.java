@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.state;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-
 import io.jangada.raft.DropReason;
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.RoleName;
@@ -395,7 +393,7 @@ public final class Group {
 
     /** The number of ticks in {@code nanos}, rounded up; at least 1. */
     public long ticksIn(long nanos) {
-        return Math.max(1, ceilDiv(nanos, config.tick().toNanos()));
+        return Math.max(1, Math.ceilDiv(nanos, config.tick().toNanos()));
     }
 
     /** The number of the group. */

@@ -1,13 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.storage;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-import static io.jangada.raft.internal.Sequences.removeFirst;
-
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +39,7 @@ public final class FairScheduler {
     /**
      * The waiting groups, by need. No line is empty, and a line moves to the end when it is served.
      */
-    private final Map<Need, Set<Flow>> lines = new LinkedHashMap<>();
+    private final Map<Need, SequencedSet<Flow>> lines = new LinkedHashMap<>();
     /** The most that one group counts towards the limit. So groups whose state machines hang reach the limit only if they hold all threads. */
     private final long threadBytes;
     private long applyingBytes;
@@ -69,7 +66,7 @@ public final class FairScheduler {
      */
     public FairScheduler(Executor nodeLoop, Executor background, LongPredicate isCongested,
             int applyThreads) {
-        threadBytes = ceilDiv(APPLYING_BYTES_MAX, applyThreads);
+        threadBytes = Math.ceilDiv(APPLYING_BYTES_MAX, applyThreads);
         this.nodeLoop = nodeLoop;
         this.background = background;
         this.isCongested = isCongested;
@@ -185,13 +182,13 @@ public final class FairScheduler {
 
     private void beginNext() {
         Need need = firstWithRoom();
-        Set<Flow> line = need == null ? null : lines.remove(need);
+        SequencedSet<Flow> line = need == null ? null : lines.remove(need);
         if (need == null || line == null) {
             current = null;
             isBusy = false;
             return;
         }
-        Flow next = removeFirst(line);
+        Flow next = line.removeFirst();
         if (!line.isEmpty()) {
             lines.put(need, line);
         }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.storage;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
@@ -229,7 +227,7 @@ public final class GroupStorage implements Storage {
 
     /** Records that the apply loop is done with {@code entries}. */
     public void applied(List<Entry> entries) {
-        appliedTo(lastOf(entries).index());
+        appliedTo(entries.getLast().index());
         useCount++;
         flow.addApplying(-bytes(entries));
         shareMemory();

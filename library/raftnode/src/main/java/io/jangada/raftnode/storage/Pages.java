@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.storage;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.storage.EntrySlices;
@@ -79,7 +77,7 @@ public final class Pages {
         long first = page.get(0).index();
         List<Entry> taken = EntrySlices.slice(page, (int) (from - first),
                 (int) Math.min(page.size(), to - first), bytesMax);
-        if (lastOf(taken).index() == lastOf(page).index()) {
+        if (taken.getLast().index() == page.getLast().index()) {
             loaded.removeIf(one -> one.get(0).index() == first);
         }
         return taken;
@@ -87,12 +85,12 @@ public final class Pages {
 
     /** Drops the pages that end at {@code index} or before. */
     void dropTo(long index) {
-        loaded.removeIf(page -> lastOf(page).index() <= index);
+        loaded.removeIf(page -> page.getLast().index() <= index);
     }
 
     private @Nullable List<Entry> page(long index) {
         for (List<Entry> page : loaded) {
-            if (page.get(0).index() <= index && index <= lastOf(page).index()) {
+            if (page.get(0).index() <= index && index <= page.getLast().index()) {
                 return page;
             }
         }

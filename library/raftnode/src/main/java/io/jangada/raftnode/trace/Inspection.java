@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.trace;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-
 import io.jangada.raft.LogPositions;
 import io.jangada.raft.RawNode;
 import io.jangada.raft.Status;
@@ -50,7 +48,7 @@ public record Inspection(Timeline timeline, RawNode core) {
             starts.add(start);
             end = start.index() - 1;
         }
-        return backwards(starts);
+        return starts.reversed();
     }
 
     /* Terms never fall along a log, so a binary search finds where the term of an entry begins. */

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.trace;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.RaftTracer;
 import io.jangada.raft.Ready;
 import io.jangada.raft.model.Bytes;
@@ -94,7 +92,7 @@ public final class Timeline {
 
     private void markSent(Message message) {
         if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()) {
-            node.mark(Kind.SENT, append.to(), lastOf(append.entries()).index());
+            node.mark(Kind.SENT, append.to(), append.entries().getLast().index());
         } else if (message instanceof Message.Propose proposed) {
             node.mark(Kind.FORWARDED, proposed.to(), 0);
         } else if (message instanceof Message.ReadIndexRequest read) {
@@ -118,14 +116,14 @@ public final class Timeline {
     /** {@code entries} are in the file. */
     public void written(List<Entry> entries) {
         if (on && !entries.isEmpty()) {
-            wal.mark(Kind.WRITTEN, self, lastOf(entries).index());
+            wal.mark(Kind.WRITTEN, self, entries.getLast().index());
         }
     }
 
     /** {@code entries} are durable. */
     public void forced(List<Entry> entries) {
         if (on && !entries.isEmpty()) {
-            wal.mark(Kind.FORCED, self, lastOf(entries).index());
+            wal.mark(Kind.FORCED, self, entries.getLast().index());
         }
     }
 

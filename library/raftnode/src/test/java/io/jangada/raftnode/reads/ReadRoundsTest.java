@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.reads;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-import static io.jangada.raft.internal.Sequences.removeLast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.DropReason;
@@ -66,7 +64,7 @@ class ReadRoundsTest {
     private Bytes ask() {
         begin(new CompletableFuture<>(), true);
         run();
-        return lastOf(asked);
+        return asked.getLast();
     }
 
     @Test
@@ -74,7 +72,7 @@ class ReadRoundsTest {
         Bytes first = ask();
         rounds.tick(RETRY_TICKS, 2);
         run();
-        Bytes again = lastOf(asked);
+        Bytes again = asked.getLast();
         assertThat(again).isNotEqualTo(first);
         rounds.confirmed(new ReadState(5, first));
         assertThat(confirmed).containsExactly(5L);
@@ -96,7 +94,7 @@ class ReadRoundsTest {
         begin(anywhere, false);
         begin(onApplyLoop, true);
         run();
-        rounds.confirmed(new ReadState(APPLIED, lastOf(asked)));
+        rounds.confirmed(new ReadState(APPLIED, asked.getLast()));
         assertThat(anywhere).isCompletedWithValue(new ReadResult.Ready(APPLIED));
         assertThat(onApplyLoop).isNotDone();
         waiting.forEach(waiter -> waiter.ready(APPLIED));
@@ -108,7 +106,7 @@ class ReadRoundsTest {
         CompletableFuture<ReadResult> anywhere = new CompletableFuture<>();
         begin(anywhere, false);
         run();
-        rounds.confirmed(new ReadState(APPLIED + 1, lastOf(asked)));
+        rounds.confirmed(new ReadState(APPLIED + 1, asked.getLast()));
         assertThat(anywhere).isNotDone();
         assertThat(confirmed).containsExactly(APPLIED + 1);
         waiting.forEach(waiter -> waiter.ready(APPLIED + 1));
@@ -131,10 +129,10 @@ class ReadRoundsTest {
         List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
         for (int i = 0; i < READS_MAX; i++) {
             reads.add(new CompletableFuture<>());
-            begin(lastOf(reads), true);
+            begin(reads.getLast(), true);
         }
         run();
-        rounds.confirmed(new ReadState(5, lastOf(asked)));
+        rounds.confirmed(new ReadState(5, asked.getLast()));
         assertThat(confirmed).containsExactly(5L);
         assertThat(rounds.count()).isEqualTo(READS_MAX);
         CompletableFuture<ReadResult> oneMore = new CompletableFuture<>();
@@ -157,15 +155,15 @@ class ReadRoundsTest {
         List<CompletableFuture<ReadResult>> confirmations = new ArrayList<>();
         for (int i = 0; i <= READS_MAX; i++) {
             confirmations.add(new CompletableFuture<>());
-            rounds.read(new ReadRounds.Read(lastOf(confirmations), 100, ReadRounds.Need.QUORUM),
+            rounds.read(new ReadRounds.Read(confirmations.getLast(), 100, ReadRounds.Need.QUORUM),
                     2);
         }
         run();
-        assertThat(removeLast(confirmations))
+        assertThat(confirmations.removeLast())
                 .isCompletedWithValue(new ReadResult.Refused(DropReason.OVERLOADED, 2));
         assertThat(confirmations).noneMatch(CompletableFuture::isDone);
 
-        rounds.confirmed(new ReadState(APPLIED + 1, lastOf(asked)));
+        rounds.confirmed(new ReadState(APPLIED + 1, asked.getLast()));
         assertThat(confirmations).allSatisfy(
                 one -> assertThat(one).isCompletedWithValue(new ReadResult.Ready(APPLIED + 1)));
         assertThat(rounds.count()).isEqualTo(READS_MAX);

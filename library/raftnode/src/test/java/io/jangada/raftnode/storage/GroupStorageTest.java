@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.storage;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.Bytes;
@@ -65,17 +64,17 @@ final class GroupStorageTest {
 
         assertThat(busy.firstIndexInMemory()).isOne();
         assertThat(busy.bytesMax()).isGreaterThan(HOST_BYTES * 9 / 10);
-        assertThat(lastOf(logs).bytesMax()).isEqualTo(LogMemory.GROUP_BYTES_MIN);
+        assertThat(logs.getLast().bytesMax()).isEqualTo(LogMemory.GROUP_BYTES_MIN);
     }
 
     @Test
     void aGroupThatWasBusyGivesItsMemoryToOneThatIs() {
         write(logs.get(0), 1_000, 10_000);
 
-        write(lastOf(logs), 1_000, 10_000);
+        write(logs.getLast(), 1_000, 10_000);
 
         assertThat(logs.get(0).bytes()).isLessThan(HOST_BYTES / 8);
-        assertThat(lastOf(logs).bytes()).isGreaterThan(HOST_BYTES / 2);
+        assertThat(logs.getLast().bytes()).isGreaterThan(HOST_BYTES / 2);
     }
 
     private void write(GroupStorage log, int count, int commandBytes) {

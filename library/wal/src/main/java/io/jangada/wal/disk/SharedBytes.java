@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.wal.disk;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-
 import java.util.Arrays;
 
 /** A byte array that copies share until one of them writes. Guarded by the disk. */
@@ -35,7 +33,7 @@ final class SharedBytes {
         if (wanted > bytes.length) {
             // With up to a quarter to spare, few appends copy the array.
             long step = Math.max(1, Integer.highestOneBit(wanted) / 4);
-            long rounded = ceilDiv(wanted, step) * step;
+            long rounded = Math.ceilDiv(wanted, step) * step;
             bytes = Arrays.copyOf(bytes, rounded > Integer.MAX_VALUE ? wanted : (int) rounded);
             isShared = false;
         }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.backup.internal;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.membership.Member;
@@ -42,7 +40,7 @@ public final class EtcdEntries {
      */
     public EtcdEntries(ServerConfig config, KnownMembers known) {
         long ttlMillis = 3L * config.electionTicks() / 2 * config.heartbeatIntervalMillis();
-        this.requests = new EtcdRequests(ceilDiv(ttlMillis, 1_000));
+        this.requests = new EtcdRequests(Math.ceilDiv(ttlMillis, 1_000));
         this.membership = new EtcdMembership(known, id -> config.maxLearners(),
                 result -> Optional.empty());
     }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.backup.internal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
@@ -21,7 +19,7 @@ record Fields(UnknownFieldSet all) {
 
     long number(int field) {
         List<Long> found = numbers(field);
-        return found.isEmpty() ? 0 : lastOf(found);
+        return found.isEmpty() ? 0 : found.getLast();
     }
 
     List<Long> numbers(int field) {
@@ -30,6 +28,6 @@ record Fields(UnknownFieldSet all) {
 
     ByteString bytes(int field) {
         List<ByteString> found = all.getField(field).getLengthDelimitedList();
-        return found.isEmpty() ? ByteString.EMPTY : lastOf(found);
+        return found.isEmpty() ? ByteString.EMPTY : found.getLast();
     }
 }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.backup.internal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
@@ -48,7 +46,7 @@ record MemberReplay(KnownMembers known, boolean isComplete, boolean isSnapshotCu
             isChanged |= apply(entry, membership);
         }
         boolean isComplete = Math.max(from, log.commit()) >= to.index()
-                || (!log.entries().isEmpty() && lastOf(log.entries()).id().equals(to));
+                || (!log.entries().isEmpty() && log.entries().getLast().id().equals(to));
         return new MemberReplay(membership.known(to),
                 isComplete, isComplete && !isChanged && log.snapshotIndex() == from);
     }

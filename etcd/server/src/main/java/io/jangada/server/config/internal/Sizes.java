@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.config.internal;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.mvcc.rocksdb.RocksLimits;
 
 /**
@@ -64,7 +62,7 @@ public record Sizes(long memoryBytes, long heapBytes, int processors, boolean is
 
     /** The heap for the latest values of keys. */
     public long keyCacheBytes() {
-        return clamp((heapBytes - FIXED_HEAP_BYTES) / 4, MIB, 16 * MIB);
+        return Math.clamp((heapBytes - FIXED_HEAP_BYTES) / 4, MIB, 16 * MIB);
     }
 
     /** The size of the writes that wait for their result. The member holds each of them several times. */
@@ -74,7 +72,7 @@ public record Sizes(long memoryBytes, long heapBytes, int processors, boolean is
 
     /** The memory for RocksDB's writes. */
     public long writeBuffersBytes() {
-        return clamp(spareBytes() / 8, baseBytes(), WRITE_BUFFERS_BYTES_MAX);
+        return Math.clamp(spareBytes() / 8, baseBytes(), WRITE_BUFFERS_BYTES_MAX);
     }
 
     /** The memory for blocks that RocksDB has read. The other spare memory is for direct buffers and the kernel's page cache. */
@@ -85,7 +83,7 @@ public record Sizes(long memoryBytes, long heapBytes, int processors, boolean is
 
     /* The size of RocksDB's cache, and of its buffers, without spare memory. */
     private long baseBytes() {
-        return clamp(memoryBytes / 32, 4 * MIB, RocksLimits.DEFAULT.writeBuffersBytes());
+        return Math.clamp(memoryBytes / 32, 4 * MIB, RocksLimits.DEFAULT.writeBuffersBytes());
     }
 
     private long spareBytes() {
@@ -106,7 +104,7 @@ public record Sizes(long memoryBytes, long heapBytes, int processors, boolean is
 
     /* One for two processors. The others are for the loops of Raft, the collector and the compilers. */
     private int threads() {
-        return clamp(Math.min(processors / 2, heapBytes / HEAP_BYTES_PER_THREAD), 2,
+        return Math.clamp(Math.min(processors / 2, heapBytes / HEAP_BYTES_PER_THREAD), 2,
                 THREADS_MAX);
     }
 }

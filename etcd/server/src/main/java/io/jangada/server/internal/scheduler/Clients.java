@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.scheduler;
 
-import static io.jangada.raft.internal.Sequences.removeFirst;
-
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,7 +34,7 @@ final class Clients {
             client.connections.remove(connection.key);
         }
         if (client.connections.isEmpty() && idle.add(client) && idle.size() > IDLE_MAX) {
-            all.remove(removeFirst(idle).name);
+            all.remove(idle.removeFirst().name);
         }
     }
 

@@ -1,15 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.scheduler;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-import static io.jangada.raft.internal.Sequences.putLast;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.NavigableSet;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -22,7 +20,7 @@ final class Line {
             .comparingLong(claim -> claim.place);
 
     /** The next client comes first, and so do its next connection and that connection's oldest claim. */
-    private final Map<Client, Map<Client.Connection, NavigableSet<Claim>>> waiting = new LinkedHashMap<>();
+    private final SequencedMap<Client, SequencedMap<Client.Connection, NavigableSet<Claim>>> waiting = new LinkedHashMap<>();
     private long addedCount;
 
     void add(Claim claim) {
@@ -69,8 +67,8 @@ final class Line {
     Claim rotate(Client.Connection connection) {
         var connections = requireNonNull(waiting.get(connection.client));
         NavigableSet<Claim> claims = requireNonNull(connections.get(connection));
-        putLast(waiting, connection.client, connections);
-        putLast(connections, connection, claims);
+        waiting.putLast(connection.client, connections);
+        connections.putLast(connection, claims);
         return claims.first();
     }
 
@@ -78,7 +76,7 @@ final class Line {
     Claim lastOfLongest() {
         var connections = Collections.max(waiting.values(), Comparator
                 .comparingInt(client -> client.values().stream().mapToInt(Set::size).sum()));
-        return Collections.max(backwards(connections.values()), Comparator.comparingInt(Set::size))
+        return Collections.max(connections.sequencedValues().reversed(), Comparator.comparingInt(Set::size))
                 .last();
     }
 

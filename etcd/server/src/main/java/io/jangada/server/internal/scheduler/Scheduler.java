@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.scheduler;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-
 import io.grpc.MethodDescriptor;
 import io.jangada.server.config.ClientLimits;
 import java.time.Duration;
@@ -133,7 +131,7 @@ public final class Scheduler {
         this.readsWaitingMax = limits.rangesWaitingMax();
         this.stalledTicksMax = limits.stallTimeout().isZero()
                 ? Long.MAX_VALUE
-                : ceilDiv(limits.stallTimeout().toNanos(), TICK.toNanos());
+                : Math.ceilDiv(limits.stallTimeout().toNanos(), TICK.toNanos());
     }
 
     /**

@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.scheduler;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-import static io.jangada.raft.internal.Sequences.backwards;
-
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -23,15 +20,15 @@ final class Victims {
         Client client = heaviest(clients.all(), one -> one.used[index]);
         Client.Connection connection = heaviest(client.connections.values(),
                 one -> one.used[index]);
-        return backwards(connection.calls.toList().stream().filter(call -> call.used[index] > 0)
-                .sorted(Comparator.comparingLong(call -> call.used[index] / STEP_BYTES)).toList());
+        return connection.calls.toList().stream().filter(call -> call.used[index] > 0)
+                .sorted(Comparator.comparingLong(call -> call.used[index] / STEP_BYTES)).toList().reversed();
     }
 
     private static <T> T heaviest(Collection<T> oldestFirst, ToLongFunction<T> bytes) {
         T heaviest = null;
         long stepsMax = 1;
         for (T one : oldestFirst) {
-            long steps = ceilDiv(bytes.applyAsLong(one), STEP_BYTES);
+            long steps = Math.ceilDiv(bytes.applyAsLong(one), STEP_BYTES);
             if (steps >= stepsMax) {
                 stepsMax = steps;
                 heaviest = one;

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal;
 
-import static io.jangada.wal.internal.Futures.failureOf;
-
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.StartException;
@@ -13,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -74,7 +73,8 @@ final class Ending {
 
     /** Whether the member stopped before it was ready, with a {@link StartException} that tells the operator why. */
     boolean isARefusal() {
-        return state.get() == State.FAILED && failureOf(ready) instanceof StartException;
+        return state.get() == State.FAILED && ready.state() == Future.State.FAILED
+                && ready.exceptionNow() instanceof StartException;
     }
 
     /** Stops the member, so that the next start rebuilds it. */

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.mvcc.backend.Backend;
 import io.jangada.mvcc.backend.CorruptBackendException;
 import io.jangada.mvcc.rocksdb.RocksBackend;
@@ -114,7 +112,7 @@ final class FileHome implements MemberHome {
                 .withOpenFilesMax(Descriptors.ofProcess().forTables());
         return config.quotaBackendBytes() <= 0
                 ? limits
-                : limits.withSizeStepBytes(clamp(
+                : limits.withSizeStepBytes(Math.clamp(
                         config.quotaBackendBytes() / QUOTA_STEPS, SIZE_STEP_BYTES_MIN,
                         limits.sizeStepBytes()));
     }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.network.HostPort;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupLimits;
@@ -51,7 +49,7 @@ final class GroupSettings {
                 .snapshotCount(config.snapshotCount())
                 .catchUpEntries(config.snapshotCatchUpEntries())
                 .limits(GroupLimits.DEFAULT.withProposalBytesMax(
-                        clamp((long) config.maxRequestBytes() + HEADER_BYTES_MAX,
+                        Math.clamp((long) config.maxRequestBytes() + HEADER_BYTES_MAX,
                                 GroupLimits.DEFAULT.proposalBytesMax(), Integer.MAX_VALUE)))
                 .proposalTimeout(config.requestTimeout()).preVote(config.preVote());
     }

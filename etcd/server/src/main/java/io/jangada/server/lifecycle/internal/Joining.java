@@ -2,7 +2,6 @@
 package io.jangada.server.lifecycle.internal;
 
 import io.jangada.network.HostPort;
-import io.jangada.network.internal.Daemons;
 import io.jangada.network.tcp.TcpInquiry;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.Roster;
@@ -188,7 +187,7 @@ final class Joining {
             /* Each member has its own thread, since the look-up of a name may take longer than the question. */
             replies.put(other, CompletableFuture
                     .supplyAsync(() -> inquiry.ask(other, isTls(other)).join(),
-                            task -> Daemons.named("ask-" + other).newThread(task).start())
+                            task -> Thread.ofPlatform().daemon().name("ask-" + other).start(task))
                     .orTimeout(patience.answer().toMillis(), TimeUnit.MILLISECONDS));
         }
         List<Answer> answers = new ArrayList<>();

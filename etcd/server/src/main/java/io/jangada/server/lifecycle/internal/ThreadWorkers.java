@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal;
 
-import io.jangada.network.internal.Daemons;
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.network.tcp.TcpRuntime;
 import io.jangada.raftnode.Clock;
@@ -55,7 +54,7 @@ final class ThreadWorkers implements Workers {
         int count = 2 * turns;
         return new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(UNSCHEDULED_TASKS_MAX),
-                Daemons.numbered(prefix + "-"));
+                Thread.ofPlatform().daemon().name(prefix + "-", 0).factory());
     }
 
     @Override

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.admission.internal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -250,6 +249,6 @@ class FrontDoorTest {
                                 .addMethod(method, handler).build()))
                 .build().start());
         channels.add(InProcessChannelBuilder.forName(name).directExecutor().build());
-        return lastOf(channels);
+        return channels.getLast();
     }
 }

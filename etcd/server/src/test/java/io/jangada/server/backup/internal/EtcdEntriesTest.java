@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.backup.internal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -275,7 +274,7 @@ class EtcdEntriesTest {
             String url = "http://127.0.0.1:" + ports.get(i);
             servers.add(EtcdServer.start(OneMember.config(directories.get(i)).listenPeerUrls(url)
                     .initialAdvertisePeerUrls(url).electionTimeoutMillis(500).build()));
-            opened.push(lastOf(servers));
+            opened.push(servers.getLast());
         }
 
         for (EtcdServer server : servers) {

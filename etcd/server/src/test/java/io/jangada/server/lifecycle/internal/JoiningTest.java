@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -162,9 +161,9 @@ class JoiningTest {
                     String name = "m" + i;
                     others.add(EtcdServer.start(joining(config(name, urls.get(i)),
                             "one=" + urls.get(0) + "," + name + "=" + urls.get(i))));
-                    lastOf(others).ready().get();
+                    others.getLast().ready().get();
                 }
-                awaitVotes(lastOf(others), urls.size());
+                awaitVotes(others.getLast(), urls.size());
                 var ignored = KVGrpc.newBlockingStub(one.channel())
                         .put(PutRequest.newBuilder().setKey(key).setValue(key).build());
             }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.protocol.internal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.confchange.ConfChangeCodec;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
@@ -36,7 +34,7 @@ public final class OnlyVoter {
         List<Entry> page = log.read(log.mark().index() + 1, PAGE_BYTES);
         while (!page.isEmpty()
                 && page.stream().noneMatch(OnlyVoter::addsVoter)) {
-            page = log.read(lastOf(page).index() + 1, PAGE_BYTES);
+            page = log.read(page.getLast().index() + 1, PAGE_BYTES);
         }
         return page.isEmpty();
     }
@@ -54,7 +52,7 @@ public final class OnlyVoter {
         List<Entry> page = log.read(log.mark().index() + 1, PAGE_BYTES);
         while (!page.isEmpty()) {
             page.forEach(entry -> update(voters, entry));
-            page = log.read(lastOf(page).index() + 1, PAGE_BYTES);
+            page = log.read(page.getLast().index() + 1, PAGE_BYTES);
         }
         voters.remove(member);
         return voters;

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.trace.internal;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.HardState;
 import java.util.List;
@@ -36,7 +34,7 @@ public record ReadySummary(long number, long nanos, Span entries, Span committed
         public static Span of(List<Entry> entries) {
             return entries.isEmpty()
                     ? EMPTY
-                    : new Span(entries.get(0).index(), lastOf(entries).index());
+                    : new Span(entries.get(0).index(), entries.getLast().index());
         }
     }
 }

@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal.ports;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.grpc.ServerStreamTracer;
 import io.jangada.network.HostPort;
 import io.jangada.network.tls.TlsContexts;
@@ -89,7 +86,7 @@ public final class ClientPorts implements AutoCloseable {
                         + BindReason.of(busy), busy);
             }
             listening.add(at);
-            if (lastOf(servers).address() instanceof InetSocketAddress bound) {
+            if (servers.getLast().address() instanceof InetSocketAddress bound) {
                 clientAddresses
                         .add(new InetSocketAddress(url.hostPort().host(), bound.getPort()));
             }
@@ -209,8 +206,8 @@ public final class ClientPorts implements AutoCloseable {
     @Override
     public void close() {
         site.close();
-        backwards(listeners).forEach(HttpListener::close);
-        backwards(servers).forEach(HttpListener::close);
+        listeners.reversed().forEach(HttpListener::close);
+        servers.reversed().forEach(HttpListener::close);
         connections.cutOff();
         listening.forEach(Listening::forget);
     }

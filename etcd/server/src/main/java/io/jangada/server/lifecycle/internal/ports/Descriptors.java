@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal.ports;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -48,17 +46,17 @@ public record Descriptors(long max) {
 
     /** The number for the database's files. The database opens and closes them as needed. */
     public int forTables() {
-        return clamp(max / 16, clamp(max / 8, TABLES_MIN, TABLES_USUAL), TABLES_MAX);
+        return Math.clamp(max / 16, Math.clamp(max / 8, TABLES_MIN, TABLES_USUAL), TABLES_MAX);
     }
 
     /** The number for connections to {@code --listen-metrics-urls}. */
     int forMetrics() {
-        return clamp(max / 16, CLIENTS_MIN, METRICS_MAX);
+        return Math.clamp(max / 16, CLIENTS_MIN, METRICS_MAX);
     }
 
     /** The number for clients' connections. */
     public int forClients() {
-        return clamp(max - RESERVED - forTables() - forMetrics(), CLIENTS_MIN,
+        return Math.clamp(max - RESERVED - forTables() - forMetrics(), CLIENTS_MIN,
                 Integer.MAX_VALUE);
     }
 }

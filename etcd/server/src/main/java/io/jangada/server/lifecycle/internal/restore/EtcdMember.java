@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal.restore;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.api.membership.Member;
 import io.jangada.mvcc.HistoryImport;
 import io.jangada.mvcc.MvccStore;
@@ -180,7 +177,7 @@ final class EtcdMember implements AutoCloseable {
     }
 
     private long lastTerm() {
-        return entries.isEmpty() ? cluster.applied().term() : lastOf(entries).term();
+        return entries.isEmpty() ? cluster.applied().term() : entries.getLast().term();
     }
 
     /** The voters at the end of etcd's log. */
@@ -260,7 +257,7 @@ final class EtcdMember implements AutoCloseable {
     static HardState hardState(AppliedState at, EtcdLog log) {
         long term = Math.max(log.term(), at.last().term());
         return new HardState(term, log.term() == term ? log.vote() : 0,
-                clamp(shifted(log.commit()), at.index(), at.index() + log.entries().size()));
+                Math.clamp(shifted(log.commit()), at.index(), at.index() + log.entries().size()));
     }
 
     @Override

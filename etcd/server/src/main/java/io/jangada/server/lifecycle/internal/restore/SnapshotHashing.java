@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal.restore;
 
-import static io.jangada.raft.internal.Sequences.backwards;
-
 import io.jangada.mvcc.CompactedException;
 import io.jangada.mvcc.FutureRevisionException;
 import io.jangada.mvcc.KvHash;
@@ -49,7 +47,7 @@ public final class SnapshotHashing {
         try (Stream<Path> all = Files.walk(directory)) {
             paths = all.toList();
         }
-        for (Path path : backwards(paths)) {
+        for (Path path : paths.reversed()) {
             Files.deleteIfExists(path);
         }
     }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.kv;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.mvcc.KeyRange;
@@ -82,7 +80,7 @@ final class MeteredView implements RangeReader.Source {
             admit(range.getRevision());
             RangeRequest rest = found.isEmpty()
                     ? range
-                    : RangeReader.after(range, lastOf(found).key());
+                    : RangeReader.after(range, found.getLast().key());
             page = RangeReader.page(view, rest, pageKeys(keysMax - found.size()),
                     pageBytes(leftBytes));
             long bytes = count(page);

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.kv;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
@@ -131,7 +129,7 @@ final class Pieces {
                 .keyValues();
         long after = rows.count - page.size();
         if (after > 0) {
-            ByteString last = ByteString.copyFrom(lastOf(page).key().asReadOnlyByteBuffer()); // A slice would keep its value in memory.
+            ByteString last = ByteString.copyFrom(page.getLast().key().asReadOnlyByteBuffer()); // A slice would keep its value in memory.
             left.addFirst(new Rows(rows.number, RangeReader.after(rows.range, last), after));
         }
         return encoded(rows.number, page);

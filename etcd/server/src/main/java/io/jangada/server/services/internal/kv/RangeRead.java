@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.kv;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeRequest;
@@ -49,7 +47,7 @@ record RangeRead(LocalMember member, PageCounts counts,
         RangePage page = view.first(request, Long.MAX_VALUE, allowance, Long.MAX_VALUE);
         List<KeyValue> found = page.keyValues();
         return RangeReader.response(page, page.hasMore()
-                ? counts.count(view.unmetered(), request, found.size(), lastOf(found).key())
+                ? counts.count(view.unmetered(), request, found.size(), found.getLast().key())
                 : found.size());
     }
 

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.kv;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -135,7 +133,7 @@ public final class RangeStream {
                 sent += part.getKvsCount();
                 // The key is copied, since a slice would keep its value in memory.
                 rest = RangeReader.after(rest, ByteString
-                        .copyFrom(lastOf(part.getKvsList()).getKey().asReadOnlyByteBuffer()));
+                        .copyFrom(part.getKvsList().getLast().getKey().asReadOnlyByteBuffer()));
                 keys = Math.min(KEYS_MAX, keys * 2);
             }
         }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.space;
 
-import static io.jangada.raft.internal.Sequences.removeLast;
-
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.SpaceUse;
 import io.jangada.api.internal.SpaceUseOrBuilder;
@@ -46,7 +44,7 @@ final class Ranking {
                             .build());
         }
         if (largest.size() > ROWS_MAX) {
-            addTo(rest, removeLast(largest));
+            addTo(rest, largest.removeLast());
         }
         open.clear();
     }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.turns;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
@@ -35,7 +33,7 @@ public final class ResponseMemory {
 
     /** The {@link Allowance} up to which the member builds a response as a whole, although it could send parts. */
     public static long wholeBytesMax(Ticket ticket) {
-        return clamp(ticket.capacity(Lane.LARGE_RESPONSES) / 2, FIRST_BYTES, WHOLE_BYTES_MAX);
+        return Math.clamp(ticket.capacity(Lane.LARGE_RESPONSES) / 2, FIRST_BYTES, WHOLE_BYTES_MAX);
     }
 
     /** Like {@link #wholeBytesMax}, but small while memory is scarce. Each further slow reader then keeps only a page. */

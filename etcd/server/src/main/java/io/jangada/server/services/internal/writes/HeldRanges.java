@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.writes;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import io.jangada.api.etcd.Compare;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.PutRequest;
@@ -170,7 +168,7 @@ public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted
                     return false;
                 }
                 rest = page.hasMore()
-                        ? RangeReader.after(rest, lastOf(page.keyValues()).key())
+                        ? RangeReader.after(rest, page.keyValues().getLast().key())
                         : rest;
             } while (page.hasMore());
         }

@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.writes;
 
-import static io.jangada.raft.internal.Arithmetic.ceilDiv;
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
@@ -111,7 +108,7 @@ public record WriteCost(long rows, long scannedRows, long responseBytes) {
                 : LANE_ROWS;
         long work = Math.max(rows, requestBytes / REQUEST_BYTES_PER_ROW);
         return Math.max(Math.max(requestBytes, amountInFlight(requestBytes, capacity)),
-                ceilDiv(capacity * clamp(work, OPERATION_ROWS, laneRows), laneRows));
+                Math.ceilDiv(capacity * Math.clamp(work, OPERATION_ROWS, laneRows), laneRows));
     }
 
     /** The write's part of its lane afterwards. A write may be lost on its way to the leader, so the largest ones count only half. */
@@ -123,7 +120,7 @@ public record WriteCost(long rows, long scannedRows, long responseBytes) {
         long heldRows = rows >= LANE_ROWS ? rows : scannedRows; // Counts, older revisions and nested operations can be as slow as a scan.
         long forScans = Math.min(capacity / 2, capacity * heldRows / SCANNED_ROWS_MAX);
         return Math.max(Math.max(bytesMin, forScans),
-                clamp(capacity / 2, requestBytes / 2, requestBytes));
+                Math.clamp(capacity / 2, requestBytes / 2, requestBytes));
     }
 
 }

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.transport.internal.calls;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -72,7 +70,7 @@ final class RequestBytes {
             return length > Lane.SMALL_BYTES_MAX ? messageBytesMax : length;
         }
         // The last four bytes have the size (RFC 1952, 2.3.1: ISIZE).
-        return clamp(
+        return Math.clamp(
                 bytes.getUnsignedIntLE(
                         bytes.readerIndex() + Messages.PREFIX_BYTES + length - Integer.BYTES),
                 length, messageBytesMax);
@@ -85,7 +83,7 @@ final class RequestBytes {
 
     /** The bytes of the next message that have not arrived. */
     int missingBytes() {
-        return clamp(Messages.PREFIX_BYTES + nextLength() - count(), 0, Integer.MAX_VALUE);
+        return Math.clamp(Messages.PREFIX_BYTES + nextLength() - count(), 0, Integer.MAX_VALUE);
     }
 
     /** The memory of the buffer. */

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.transport.internal.connections;
 
-import static io.jangada.raft.internal.Arithmetic.clamp;
-
 import io.jangada.network.internal.ChannelTimers;
 import io.jangada.server.transport.internal.calls.ClientChannel;
 import io.jangada.server.transport.internal.calls.ConnectionErrors;
@@ -165,7 +163,7 @@ public final class HttpHandler extends SimpleChannelInboundHandler<HttpObject>
     private void hold(long more) {
         heldBytes += more;
         ClientChannel.of(context().channel()).ifPresent(
-                client -> client.holdHeaders(clamp(heldBytes, 0, Integer.MAX_VALUE)));
+                client -> client.holdHeaders(Math.clamp(heldBytes, 0, Integer.MAX_VALUE)));
     }
 
     private static long bytesOf(HttpObject message) {

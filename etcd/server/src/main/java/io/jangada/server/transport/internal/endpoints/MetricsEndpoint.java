@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.transport.internal.endpoints;
 
-import io.jangada.network.internal.Daemons;
 import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.transport.internal.exchange.HttpEndpoint;
 import io.jangada.server.transport.internal.exchange.HttpExchange;
@@ -40,7 +39,7 @@ public final class MetricsEndpoint implements HttpEndpoint {
     /** Its thread ends by itself when no scrape waits. */
     private final Executor scrapes = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MILLISECONDS,
             new ArrayBlockingQueue<>(WAITING_MAX),
-            Daemons.named("metrics"));
+            Thread.ofPlatform().daemon().name("metrics").factory());
 
     /** An endpoint for {@code metrics}, which have Prometheus' text format. The supplier may block. */
     public MetricsEndpoint(Supplier<byte[]> metrics) {

@@ -1,8 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal.restore;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
-
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -234,7 +232,7 @@ final class Machines implements AutoCloseable {
     private ManagedChannel channel(int machine) {
         channels.add(NettyChannelBuilder.forAddress("127.0.0.1", ports.get(COUNT + machine))
                 .usePlaintext().build());
-        return lastOf(channels);
+        return channels.getLast();
     }
 
     @Override

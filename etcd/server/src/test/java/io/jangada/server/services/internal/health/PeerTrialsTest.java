@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.health;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.VirtualEventLoops;
@@ -24,7 +23,7 @@ class PeerTrialsTest {
         throw new AssertionError(failure);
     }), () -> links, peer -> {
         begun.add(new CompletableFuture<>());
-        return lastOf(begun);
+        return begun.getLast();
     });
 
     @Test
@@ -74,7 +73,7 @@ class PeerTrialsTest {
     }
 
     private void end(String failure) {
-        lastOf(begun).complete(Optional.of(failure).filter(text -> !text.isEmpty()));
+        begun.getLast().complete(Optional.of(failure).filter(text -> !text.isEmpty()));
         loops.runFor(Duration.ofMillis(1));
     }
 }

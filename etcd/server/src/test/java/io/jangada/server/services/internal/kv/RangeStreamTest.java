@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.kv;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -78,12 +77,12 @@ class RangeStreamTest {
                 .as("more keys each time, as far as a request's size allows")
                 .startsWith(10, 20, 40);
         assertThat(parts).allMatch(part -> part.getSerializedSize() < 4_096 + 400);
-        assertThat(lastOf(parts).getKvsCount()).isLessThan(40);
+        assertThat(parts.getLast().getKvsCount()).isLessThan(40);
         assertThat(parts.subList(0, parts.size() - 1))
                 .allMatch(part -> !part.hasHeader() && part.getCount() == 0);
-        assertThat(lastOf(parts).getCount()).isEqualTo(KEYS);
-        assertThat(lastOf(parts).getMore()).isFalse();
-        assertThat(lastOf(parts).getHeader()).isEqualTo(whole.getHeader());
+        assertThat(parts.getLast().getCount()).isEqualTo(KEYS);
+        assertThat(parts.getLast().getMore()).isFalse();
+        assertThat(parts.getLast().getHeader()).isEqualTo(whole.getHeader());
     }
 
     /** A client that watches from the header's revision on must see all changes that the parts do not contain. */
@@ -102,7 +101,7 @@ class RangeStreamTest {
             parts.next();
             var ignored = its.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("late"))
                     .setValue(value).build());
-            RangeResponse end = lastOf(Lists.newArrayList(parts)).getRangeResponse();
+            RangeResponse end = Lists.newArrayList(parts).getLast().getRangeResponse();
             assertThat(end.getHeader().getRevision()).isEqualTo(last);
             assertThat(end.getCount()).isEqualTo(60);
         }
@@ -112,8 +111,8 @@ class RangeStreamTest {
     void streamSupportsLimitCountRevisionAndSingleKey() {
         List<RangeResponse> some = stream(everything().setLimit(15).build());
         assertThat(joined(some)).hasSize(15);
-        assertThat(lastOf(some).getMore()).isTrue();
-        assertThat(lastOf(some).getCount()).isEqualTo(KEYS);
+        assertThat(some.getLast().getMore()).isTrue();
+        assertThat(some.getLast().getCount()).isEqualTo(KEYS);
         List<RangeResponse> count = stream(everything().setCountOnly(true).build());
         assertThat(count).hasSize(1);
         assertThat(count.get(0).getCount()).isEqualTo(KEYS);

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.services.internal.space;
 
-import static io.jangada.raft.internal.Sequences.lastOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -79,7 +78,7 @@ class SpaceScansTest {
 
         nanos += SpaceScans.IDLE_MAX.toNanos();
         scans.expire();
-        assertThat(scans.step(lastOf(ids))).isEmpty();
+        assertThat(scans.step(ids.getLast())).isEmpty();
         assertThat(scans.begin(ByteString.EMPTY)).isPresent();
     }
 
