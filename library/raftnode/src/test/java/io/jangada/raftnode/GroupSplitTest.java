@@ -69,7 +69,7 @@ class GroupSplitTest {
         Hosts hosts = new Hosts(3);
         hosts.host(1).create(CHILD, 0, half());
         hosts.host(2).create(CHILD, 0, half());
-        try (LogLines lines = new LogLines("io.jangada.raftnode.membership.Fence")) {
+        try (LogLines lines = new LogLines("io.jangada.raftnode.repair.Fence")) {
             hosts.begin(2, 1, 2, 3);
             hosts.write(1, 2, "own");
             hosts.pause();

@@ -24,10 +24,6 @@ final class LogLines extends Handler implements AutoCloseable {
         this("io.jangada.raftnode");
     }
 
-    LogLines(Class<?> logging) {
-        this(logging.getName());
-    }
-
     LogLines(String name) {
         logger = Logger.getLogger(name);
         logger.addHandler(this);

@@ -43,7 +43,7 @@ class PreparedHostTest {
 
     @Test
     void aCallThatNeedsTheGroupOpensTheHostOnce() throws IOException {
-        try (RaftHost host = prepared(); LogLines log = new LogLines(RaftHost.class)) {
+        try (RaftHost host = prepared(); LogLines log = new LogLines()) {
             RaftNode<Bytes> node = start(host);
             assertThat(directory).isEmptyDirectory();
 

@@ -655,7 +655,7 @@ class RaftNodeTest {
                 host.close();
             }
         });
-        try (LogLines lines = new LogLines(RaftHost.class)) {
+        try (LogLines lines = new LogLines()) {
             cluster.succeed(cluster.node(leader).membership().remove(leader % 3 + 1));
             cluster.await(() -> cluster.node(leader % 3 + 1).status().stopped(), "it stops");
             cluster.result(host.closeAsync());

@@ -238,7 +238,7 @@ class SleepTest {
     @Test
     void aHostWarnsOfAPeersGroupOnlyAfterItHasStoppedStartingGroups() throws IOException {
         Cluster cluster = sleeping();
-        try (LogLines log = new LogLines("io.jangada.raftnode.messages.UnknownGroups")) {
+        try (LogLines log = new LogLines("io.jangada.raftnode.peers.UnknownGroups")) {
             cluster.startGroup(1, 99, GroupStart.NEW);
             for (long group = 10; group < 15; group++) {
                 cluster.loops.runFor(WHILE);

@@ -4,7 +4,7 @@ package io.jangada.server.auth;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import com.google.protobuf.ByteString;
-import io.jangada.server.internal.text.Loggers;
+import io.jangada.server.internal.text.ScriptMessages;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -237,7 +237,7 @@ public final class Passwords implements AutoCloseable {
                 try {
                     task.run();
                 } catch (Throwable unexpected) {
-                    LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
+                    LOGGER.warn(ScriptMessages.REQUEST_FAILED, unexpected);
                     failed.run();
                 }
             });

@@ -64,7 +64,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends single frames to a connection in memory, and watches both the service's events and the frames that return. In virtual time. */
 class Http2ServerTest {
-    private static final String ERRORS_LOGGER = "io.jangada.server.internal.transport.ConnectionErrors";
+    private static final String ERRORS_LOGGER = "io.jangada.server.transport.internal.calls.ConnectionErrors";
     private static final int MESSAGE_BYTES_MAX = 100_000;
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final String WATCH = "/etcdserverpb.Watch/Watch";

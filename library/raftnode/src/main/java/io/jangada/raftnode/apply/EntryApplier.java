@@ -13,7 +13,6 @@ import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.loops.ApplyLoop;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.loops.OwnCode;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.Envelope;
@@ -50,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 public final class EntryApplier<R> implements AppliedIndex {
-    private static final Logger LOGGER = Loggers.named("apply.ApplyAnswers");
+    private static final Logger LOGGER = System.getLogger(EntryApplier.class.getName());
     private static final Comparator<Wait> BY_INDEX = Comparator.comparingLong(Wait::index);
 
     /** Answers the proposers. The apply loop calls it directly, so that a result need not wait for the node loop. */

@@ -2,7 +2,6 @@
 package io.jangada.raftnode.checks;
 
 import io.jangada.raftnode.GroupProblem;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.repair.PromiseLedger;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * heartbeats, so nothing else looks wrong. Belongs to the node loop, except {@link #problem}.
  */
 public final class CommitWatch implements GroupPart {
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(CommitWatch.class.getName());
     private static final Duration STALL_MAX = Duration.ofSeconds(10);
 
     private final Group group;

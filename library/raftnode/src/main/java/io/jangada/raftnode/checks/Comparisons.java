@@ -4,7 +4,6 @@ package io.jangada.raftnode.checks;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.StateComparison;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.state.Group;
@@ -33,7 +32,7 @@ import java.util.stream.Collectors;
  * its state right after that entry. Belongs to the node loop, unless a method says otherwise.
  */
 public final class Comparisons implements GroupPart {
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(Comparisons.class.getName());
     private static final Duration AUTOMATIC_WITHIN = Duration.ofSeconds(30);
     /** Under load, a member may have applied the next entry before the question reaches it. */
     private static final int ATTEMPTS_MAX = 3;

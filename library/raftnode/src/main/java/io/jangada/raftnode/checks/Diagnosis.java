@@ -5,7 +5,6 @@ import io.jangada.raft.Status;
 import io.jangada.raftnode.FollowerDetails;
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -33,7 +32,7 @@ import java.util.List;
  * description wakes no group, and waits for no loop. Belongs to the node loop, except {@link #followers} and {@link #problems}.
  */
 public final class Diagnosis implements GroupPart {
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(Diagnosis.class.getName());
 
     private record Sample(List<Seen> followers, List<Long> missingVoters) {}
 

@@ -7,7 +7,6 @@ import io.jangada.raftnode.SessionStateMachine;
 import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.apply.CommandBatch;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.state.Group;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record FailureLog(Group group, StateMachine<?> machine, @Nullable CommandBatch batch) {
 
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(FailureLog.class.getName());
 
     /** A failed log stops all groups, and needs few lines. A failed entry always has its line: the operator needs its index. */
     public void log(Throwable failure) {

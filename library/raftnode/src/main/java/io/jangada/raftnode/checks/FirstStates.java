@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.GroupProblem;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -34,7 +33,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 public final class FirstStates implements GroupPart {
     /** Stands for the first state in a {@link PeerMessage.ChecksumWanted}. Earlier releases respond without a checksum. */
     public static final long INDEX = 0;
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(FirstStates.class.getName());
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final Group group;

@@ -3,7 +3,6 @@ package io.jangada.raftnode.checks;
 
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.apply.EntryApplier;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.state.AppliedIndex;
 import io.jangada.raftnode.status.internal.StateChecksums;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes the checksum of this member's state after a given entry. A request ends one that still waits for another entry. Thread-safe. */
 public final class OwnChecksum {
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(OwnChecksum.class.getName());
 
     private final boolean hasChecksums;
     private final @Nullable SessionSetup sessions;

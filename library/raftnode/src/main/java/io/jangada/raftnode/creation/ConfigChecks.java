@@ -6,7 +6,6 @@ import io.jangada.network.Network;
 import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.loops.LogLevels;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -14,7 +13,7 @@ import java.util.List;
 
 /** Checks that a group's configuration fits the host that starts it. */
 public final class ConfigChecks {
-    private static final Logger LOGGER = Loggers.named("group.ConfigChecks");
+    private static final Logger LOGGER = System.getLogger(ConfigChecks.class.getName());
 
     private ConfigChecks() {}
 

@@ -6,7 +6,6 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.StateWriter;
 import io.jangada.raftnode.loops.LogBursts;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.wal.StoredGroup;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GroupCreation(GroupData data, Peers peers, LogBursts bursts) {
 
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(GroupCreation.class.getName());
 
     /**
      * Lets the log begin after {@code first}. Returns false if this host has already seen that generation.

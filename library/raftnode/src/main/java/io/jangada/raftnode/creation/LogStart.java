@@ -6,7 +6,6 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.LogBursts;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.repair.FounderCheck.Choice;
@@ -89,7 +88,7 @@ import java.lang.System.Logger.Level;
  */
 public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, boolean logIsLost) {
 
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(LogStart.class.getName());
 
     /** Replaces a tombstone, and records a loss if the member has one. */
     public Choice prepare(GroupConfig config) throws IOException {

@@ -10,7 +10,6 @@ import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.creation.GroupData;
 import io.jangada.raftnode.log.GroupLoader;
 import io.jangada.raftnode.log.TailEnd;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.sessions.GuardedMachine;
@@ -32,7 +31,7 @@ import java.util.random.RandomGenerator;
  */
 public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGroup stored) {
 
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(DisasterRecovery.class.getName());
 
     /**
      * Moves a survivor into a new generation (ADR 30), and commits its whole log. This takes three durable steps:

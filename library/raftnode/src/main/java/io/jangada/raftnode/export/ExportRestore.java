@@ -12,7 +12,6 @@ import io.jangada.raftnode.creation.GroupData;
 import io.jangada.raftnode.creation.Remains;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.loops.LogBursts;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.SessionSearch;
@@ -32,7 +31,7 @@ import java.util.random.RandomGenerator;
 public record ExportRestore(GroupData data, long clusterId, RandomGenerator random,
         LogBursts bursts) {
 
-    private static final Logger LOGGER = Loggers.named("NewGroup");
+    private static final Logger LOGGER = System.getLogger(ExportRestore.class.getName());
     /** The least gap: 100,000 entries a second need four months to fill it. */
     private static final long GAP_MIN = 1L << 40;
     private static final long GAP_MAX = 1L << 44;

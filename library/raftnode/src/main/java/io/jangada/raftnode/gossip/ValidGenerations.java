@@ -2,7 +2,6 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
@@ -28,7 +27,7 @@ import java.util.function.LongConsumer;
  * <p>Thread-safe: one lock for changes, and another one while it writes the file. {@link #of} takes none.
  */
 public final class ValidGenerations {
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(ValidGenerations.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final LineageFile file;

@@ -4,7 +4,6 @@ package io.jangada.raftnode.host;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.creation.GroupData;
-import io.jangada.raftnode.loops.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -18,7 +17,7 @@ import java.util.Optional;
  * for the WAL loop, so observers and state machines may wait for that lock.
  */
 public final class HostOpening {
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(HostOpening.class.getName());
 
     private final HostSettings settings;
     private final Deferred<OpenHost> host = new Deferred<>(this::openEarly);

@@ -20,7 +20,6 @@ import io.jangada.raftnode.export.ExportRestore;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.LogBursts;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.loops.WorkCount;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -53,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: a lock for each group.
  */
 public final class LifeCycle {
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(LifeCycle.class.getName());
     /** How long a call waits for the last tasks of a stopped group. */
     private static final long REST_SECONDS = 10;
 

@@ -30,7 +30,6 @@ import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.loops.LogBursts;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.loops.WorkCount;
 import io.jangada.raftnode.peers.AddressBook;
@@ -99,7 +98,7 @@ public final class OpenHost {
     /** The memory for the logs of all groups. */
     private static final long LOGS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(OpenHost.class.getName());
     private static final long CLOSE_MILLIS = 5_000;
     private static final int SNAPSHOTS_RETAINED = 3;
 

@@ -41,7 +41,6 @@ import io.jangada.raftnode.log.GroupLoader;
 import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.membership.MembershipCalls;
 import io.jangada.raftnode.peers.GroupPeers;
 import io.jangada.raftnode.peers.PeerHealth;
@@ -97,7 +96,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the state machine's result for a command
  */
 public final class RunningNode<R> {
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(RunningNode.class.getName());
 
     final OpenHost host;
     final StateMachine<R> machine;

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.PeerMessage.LeaderAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.LeaderOffer;
 import io.jangada.raftnode.state.Groups;
@@ -19,7 +18,7 @@ final class IncomingOffers {
     private static final int EXPECTED_MAX = 2 * LeaderOffer.GROUPS_MAX;
     /** Longer than a {@link TransferBatch} takes to begin its transfers. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final Logger LOGGER = Loggers.named("placement.Intake");
+    private static final Logger LOGGER = System.getLogger(IncomingOffers.class.getName());
 
     private final long member;
     private final TransferPlan plan;

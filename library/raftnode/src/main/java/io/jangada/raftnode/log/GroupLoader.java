@@ -17,7 +17,6 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.loops.LogLevels;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.LogMatching;
@@ -65,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Belongs to the thread that starts the group; it writes the log through the WAL loop.
  */
 public final class GroupLoader {
-    private static final Logger LOGGER = Loggers.named("log.GroupRecovery");
+    private static final Logger LOGGER = System.getLogger(GroupLoader.class.getName());
 
     /** Writes to the log and forces it. */
     public interface LogWriter {

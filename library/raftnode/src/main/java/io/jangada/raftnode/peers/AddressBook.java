@@ -6,7 +6,6 @@ import io.jangada.network.Network;
 import io.jangada.network.PeerAddress;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -94,7 +93,7 @@ public final class AddressBook {
         private List<HostPort> warnedOf = List.of();
     }
 
-    private static final Logger LOGGER = Loggers.named("membership.AddressBook");
+    private static final Logger LOGGER = System.getLogger(AddressBook.class.getName());
     private static final int REPLACED_MAX = 4;
 
     private final long memberId;

@@ -5,7 +5,6 @@ import static io.jangada.raftnode.wire.internal.FieldWriter.checksum;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
@@ -30,7 +29,7 @@ import java.util.function.Supplier;
  * {@link #flush} takes a lock for that. Callers may block.
  */
 public final class AddressFile {
-    private static final Logger LOGGER = Loggers.named("membership.AddressFile");
+    private static final Logger LOGGER = System.getLogger(AddressFile.class.getName());
     private static final long BYTES_MAX = 1 << 20;
     private static final String SUFFIX = ".peers";
     /** The attachment beside the addresses of a group in which this member alone votes. */

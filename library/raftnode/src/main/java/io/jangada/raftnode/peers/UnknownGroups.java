@@ -4,7 +4,6 @@ package io.jangada.raftnode.peers;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.loops.LogBursts;
-import io.jangada.raftnode.loops.Loggers;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -17,7 +16,7 @@ import java.util.function.LongPredicate;
  * after the other, so it waits a while before it says so. Thread-safe: a concurrent map.
  */
 public final class UnknownGroups {
-    private static final Logger LOGGER = Loggers.named("messages.UnknownGroups");
+    private static final Logger LOGGER = System.getLogger(UnknownGroups.class.getName());
     private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long REPEAT_NANOS = PATIENCE_NANOS + Duration.ofSeconds(1).toNanos();
     private static final int GROUPS_MAX = 100;

@@ -7,7 +7,6 @@ import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.loops.LogLevels;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.PeerClocks;
 import io.jangada.raftnode.sessions.OpenCalls;
 import io.jangada.raftnode.sessions.SessionClock;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 public final class SessionProposals<R> implements GroupPart {
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(SessionProposals.class.getName());
     /** No session has this ID, and the table's time never goes back. */
     private static final SessionCommand NO_EFFECT = new SessionCommand.Renew(0, 0);
     private static final int CALL_HEADER_BYTES = new SessionCommand.Call(0, 0, 0, 0, Bytes.EMPTY)

@@ -7,7 +7,6 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.SupersededException;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: one lock, which the messages of a settled range do not take.
  */
 public final class Fence {
-    private static final Logger LOGGER = Loggers.named("membership.Fence");
+    private static final Logger LOGGER = System.getLogger(Fence.class.getName());
     /** No command begins with this byte, so a member of range 0 drops a stamped proposal as one of an unknown format. */
     private static final int STAMP_FORMAT = 0;
 

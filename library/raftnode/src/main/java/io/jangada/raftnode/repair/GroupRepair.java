@@ -9,7 +9,6 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Report;
@@ -38,8 +37,7 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
         VotingRight votingRight, Rejoin rejoin, Bindings bindings,
         Executor fileWork) implements GroupPart {
 
-    private static final Logger RIVALS_LOGGER = Loggers.named("gossip.Rivals");
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(GroupRepair.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** Takes the next step of the repair if {@code report} names a loss. */
@@ -155,7 +153,7 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
         } else if (group.leads() && votingRight.hasAnswerOf(leader.id())
                 && !group.status().hasHeardRival()) {
             group.rivalHeard();
-            RIVALS_LOGGER.log(group.level(Level.ERROR, "there are two groups of one number"),
+            LOGGER.log(group.level(Level.ERROR, "there are two groups of one number"),
                     "there are two groups of this number, and both accept writes (split brain): member {1} leads"
                             + " a group alone, and member {2} leads other members. Decide which side to keep. On the"
                             + " side that you give up, export the group, because that side has the only copy of its"

@@ -3,7 +3,6 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
@@ -33,7 +32,7 @@ public final class LossCheck {
     private static final long CONFLICT_NANOS = Duration.ofSeconds(6).toNanos();
     /** How long a peer's claim may stay undecided before this member warns of it, and how often it repeats that. */
     private static final long DISPUTE_NANOS = Duration.ofSeconds(30).toNanos();
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(LossCheck.class.getName());
 
     private final MemberFile file;
     private final Groups<ReportedGroup> groups;

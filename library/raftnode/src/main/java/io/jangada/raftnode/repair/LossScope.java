@@ -3,7 +3,6 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.wal.StoredGroup;
@@ -25,7 +24,7 @@ import java.util.function.Supplier;
  * <p>Thread-safe: a concurrent set, and a value that only rises.
  */
 public final class LossScope {
-    private static final Logger LOGGER = Loggers.named("recovery.LossScope");
+    private static final Logger LOGGER = System.getLogger(LossScope.class.getName());
 
     private final MemberFile file;
     private final LossMark mark;

@@ -3,7 +3,6 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.wal.SlotFile;
@@ -27,7 +26,7 @@ import java.util.function.Consumer;
 
 /** Keeps the {@link MemberRecord} on the disk. Thread-safe: the WAL loop makes all changes. */
 public final class MemberFile implements Losses {
-    private static final Logger LOGGER = Loggers.named("recovery.MemberFile");
+    private static final Logger LOGGER = System.getLogger(MemberFile.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final SlotFile file;

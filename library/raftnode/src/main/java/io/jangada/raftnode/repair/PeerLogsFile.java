@@ -5,7 +5,6 @@ import static io.jangada.raftnode.wire.internal.FieldWriter.checksum;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
@@ -28,7 +27,7 @@ import java.util.function.Supplier;
  */
 final class PeerLogsFile {
     static final String NAME = "peer-logs";
-    private static final Logger LOGGER = Loggers.named("recovery.PeerLogsFile");
+    private static final Logger LOGGER = System.getLogger(PeerLogsFile.class.getName());
     private static final int VERSION = 1;
     /** More than two million logs. */
     private static final int BYTES_MAX = 64 << 20;

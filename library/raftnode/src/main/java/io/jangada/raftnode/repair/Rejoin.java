@@ -7,7 +7,6 @@ import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.MembershipResult;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.RepairEntries;
 import io.jangada.raftnode.protocol.internal.Report.Loss;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * node loop.
  */
 public final class Rejoin {
-    private static final Logger LOGGER = Loggers.named("recovery.Rejoin");
+    private static final Logger LOGGER = System.getLogger(Rejoin.class.getName());
 
     private final Group group;
     private final Consumer<GroupEffect> effects;

@@ -2,7 +2,6 @@
 package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
@@ -66,7 +65,7 @@ public record StrayLogs(MemberFile file, LossScope scope, BindingsFile bindings,
         Groups<ReportedGroup> groups,
         Supplier<List<StoredGroup>> stored, Executor fileWork) {
 
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(StrayLogs.class.getName());
 
     /**
      * Whether the run {@code lost}, which a stranger names, shows that this directory may have begun another history. A directory that

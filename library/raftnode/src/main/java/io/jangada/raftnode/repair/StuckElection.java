@@ -2,7 +2,6 @@
 package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.ConfState;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.Group;
 import java.lang.System.Logger;
@@ -18,7 +17,7 @@ import java.util.TreeSet;
  * false alarm could make an operator give up a cluster that would recover. Belongs to the node loop.
  */
 final class StuckElection {
-    private static final Logger LOGGER = Loggers.named("recovery.Rejoin");
+    private static final Logger LOGGER = System.getLogger(StuckElection.class.getName());
     private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Group group;

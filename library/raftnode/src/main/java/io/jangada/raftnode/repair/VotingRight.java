@@ -6,7 +6,6 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.LogLevels;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Electorate;
@@ -54,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 public final class VotingRight {
     /** How long this member waits for the remaining voters after a majority has answered, in ticks of 100 ms. */
     public static final int REMAINING_PEERS_WAIT_TICKS = 3;
-    private static final Logger LOGGER = Loggers.named("recovery.VotingRight");
+    private static final Logger LOGGER = System.getLogger(VotingRight.class.getName());
 
     /** See the table above. */
     public enum State {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.raftnode.DirectoryState;
 import io.jangada.raftnode.loops.Interrupts;
-import io.jangada.raftnode.loops.Loggers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** One call of {@link DirectoryState#saveAsync}, and the files that it writes on the real file system. Thread-safe. The methods block. */
 final class SaveCall {
 
-    private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
+    private static final Logger LOGGER = System.getLogger(SaveCall.class.getName());
     private static final String PINS = "pins";
 
     /** Has the application's directory and the sessions. */

@@ -2,7 +2,6 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.raftnode.GroupProblem;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.state.AppliedIndex;
 import io.jangada.raftnode.state.Group;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class SaveHealth {
     static final String LINK_RULE = "A DirectoryState must not overwrite a file that save() has hard-linked, or"
             + " for which neverChanges returns true";
-    private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
+    private static final Logger LOGGER = System.getLogger(SaveHealth.class.getName());
     private static final long INSPECTION_NANOS = Duration.ofSeconds(10).toNanos();
     /** So long after its last command or save, a state may still change files in the background. */
     private static final long SETTLE_NANOS = Duration.ofMinutes(1).toNanos();

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import io.jangada.raftnode.loops.Loggers;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -12,7 +11,7 @@ import java.util.function.ToLongFunction;
 
 /** Checks the {@link SaveHealth} of a host's directory states in the background. They share one disk. This wakes no group. Thread-safe. */
 public final class SaveWatch {
-    private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
+    private static final Logger LOGGER = System.getLogger(SaveWatch.class.getName());
 
     private final SnapshotDirectory directory;
     private final Set<SaveHealth> watched = new CopyOnWriteArraySet<>();

@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateSnapshot;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.loops.OwnCode;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Bindings;
@@ -35,7 +34,7 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
         @Nullable FileSets sets, boolean isPersistent, boolean isForPeer, Meters meters,
         Meters.Meter waiting) implements Consumer<StateSnapshot> {
 
-    private static final Logger LOGGER = Loggers.named("snapshots.Snapshots");
+    private static final Logger LOGGER = System.getLogger(SnapshotJob.class.getName());
 
     /*
      * If the state machine cannot store its own state, the member cannot continue: an fsync may have failed (law 5).

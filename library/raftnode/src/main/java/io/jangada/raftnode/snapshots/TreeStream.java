@@ -2,7 +2,6 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import java.io.DataInputStream;
@@ -24,7 +23,7 @@ import java.util.List;
  * The stream's container has the owner and the position, which differ after an export. The methods block.
  */
 public final class TreeStream {
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(TreeStream.class.getName());
 
     private TreeStream() {}
 

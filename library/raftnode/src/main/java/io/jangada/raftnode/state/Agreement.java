@@ -7,7 +7,6 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.NewerVersionException;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.CommandForm;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: the agreement is one atomic value, and a lock guards the file.
  */
 public final class Agreement {
-    private static final Logger LOGGER = Loggers.named("RaftNode");
+    private static final Logger LOGGER = System.getLogger(Agreement.class.getName());
 
     /**
      * This member's program.

@@ -4,7 +4,6 @@ package io.jangada.raftnode.state;
 import static io.jangada.raftnode.wire.internal.FieldWriter.checksum;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Stamp;
 import io.jangada.wal.disk.Disk;
@@ -22,7 +21,7 @@ import java.util.Optional;
  */
 public record AgreementFile(Disk disk, Path directory, long group) {
 
-    private static final Logger LOGGER = Loggers.named("RaftHost");
+    private static final Logger LOGGER = System.getLogger(AgreementFile.class.getName());
     private static final int MAGIC = 0x4a414701;
     private static final int CONTENT_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
     private static final int BYTES = CONTENT_BYTES + Integer.BYTES;

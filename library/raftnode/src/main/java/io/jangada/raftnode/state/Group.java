@@ -13,7 +13,6 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.loops.LogLevels;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import java.lang.System.Logger;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the node loop changes it, unless a method says otherwise. Any thread may read it, except through {@link #core} and {@link #health}.
  */
 public final class Group {
-    private static final Logger LOGGER = Loggers.named("membership.Standing");
+    private static final Logger LOGGER = System.getLogger(Group.class.getName());
 
     private final GroupConfig config;
     private final long memberId;

@@ -3,7 +3,6 @@ package io.jangada.raftnode.state;
 
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.loops.Interrupts;
-import io.jangada.raftnode.loops.Loggers;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -12,7 +11,7 @@ import java.util.function.Consumer;
 
 /** The observers of a group. Belongs to the node loop, except {@link #tell}. */
 public final class Observers {
-    private static final Logger LOGGER = Loggers.named("membership.Standing");
+    private static final Logger LOGGER = System.getLogger(Observers.class.getName());
 
     private final Group group;
     private final List<RaftObserver> observers = new CopyOnWriteArrayList<>();

@@ -2,7 +2,6 @@
 package io.jangada.raftnode.storage;
 
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.loops.Loggers;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -18,7 +17,7 @@ public final class SlowDisk {
     /** A force that takes this long is slow: a leader sends five heartbeats in this time. */
     static final long SLOW_NANOS = Duration.ofMillis(500).toNanos();
 
-    private static final Logger LOGGER = Loggers.named("host.SlowDisk");
+    private static final Logger LOGGER = System.getLogger(SlowDisk.class.getName());
 
     private final LongSupplier forcingNanos;
     private final LongConsumer slow;

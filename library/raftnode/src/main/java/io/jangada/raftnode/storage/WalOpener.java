@@ -2,7 +2,6 @@
 package io.jangada.raftnode.storage;
 
 import io.jangada.raftnode.DamagedLog;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
@@ -19,7 +18,7 @@ import java.util.concurrent.Executor;
 public record WalOpener(Disk disk, Path directory, WalConfig config, WalIdentity identity,
         Executor background) {
 
-    private static final Logger LOGGER = Loggers.named("host.WalOpener");
+    private static final Logger LOGGER = System.getLogger(WalOpener.class.getName());
 
     /**
      * Opens the log. If it is damaged and peers can repair this member, sets it aside and opens an empty one.

@@ -4,7 +4,6 @@ package io.jangada.raftnode.storage;
 import io.jangada.raft.StorageAppend;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.loops.Loggers;
 import io.jangada.raftnode.loops.ProgressMeter;
 import io.jangada.raftnode.trace.Instruments;
 import io.jangada.wal.SnapshotMark;
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * nothing more.
  */
 public final class WalWriter {
-    private static final Logger LOGGER = Loggers.named("host.WalWriter");
+    private static final Logger LOGGER = System.getLogger(WalWriter.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int CHUNK = 256;
     private static final String UNREADABLE = "log entries of the group cannot be read, so the host keeps all later"

@@ -7,7 +7,6 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.loops.Interrupts;
-import io.jangada.raftnode.loops.Loggers;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -23,7 +22,7 @@ import jdk.jfr.FlightRecorder;
  */
 public record Instruments(RaftMetrics metrics, Clock clock) {
 
-    private static final Logger LOGGER = Loggers.named("host.Instruments");
+    private static final Logger LOGGER = System.getLogger(Instruments.class.getName());
 
     /** The time when a measurement begins, in nanoseconds, for the methods below. */
     public long begin() {

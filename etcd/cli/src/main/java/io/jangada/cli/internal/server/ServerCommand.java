@@ -43,7 +43,7 @@ import picocli.CommandLine.Unmatched;
 /** Runs one member until it is asked to stop. It has etcd's flags, in Go's syntax. Exit code 2 means that they are malformed. */
 @Command(name = "server", description = "Run a cluster member. Accepts etcd's flags.")
 public final class ServerCommand implements Callable<Integer> {
-    private static final Logger LOGGER = LoggerFactory.getLogger("io.jangada.cli.ServerCommand");
+    private static final Logger LOGGER = LoggerFactory.getLogger(ServerCommand.class);
     private static final int FAILED = 1;
     private static final int BAD_SYNTAX = 2;
     /** How long a member that has failed waits for the log's outputs, and then for standard error. */

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs the sizes that follow from the machine. The scripts in bin tell their part in properties, which is cheaper than asking the JVM. */
 final class SizesLine {
-    private static final Logger LOGGER = LoggerFactory.getLogger("io.jangada.cli.SizesLine");
+    private static final Logger LOGGER = LoggerFactory.getLogger(SizesLine.class);
 
     private SizesLine() {}
 

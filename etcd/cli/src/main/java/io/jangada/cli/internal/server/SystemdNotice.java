@@ -24,7 +24,7 @@ final class SystemdNotice {
     /** The environment variable with the path of systemd's socket. It is missing for other types of services. */
     static final String VARIABLE = "NOTIFY_SOCKET";
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("io.jangada.cli.SystemdNotice");
+    private static final Logger LOGGER = LoggerFactory.getLogger(SystemdNotice.class);
     private static final String READY = "READY=1";
 
     private SystemdNotice() {}

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Tier2ProfileDelayFactor). And if a request takes a branch that the profile lacks, the JVM compiles the method again.
  */
 final class TrainLoad {
-    private static final Logger LOGGER = LoggerFactory.getLogger("io.jangada.cli.TrainLoad");
+    private static final Logger LOGGER = LoggerFactory.getLogger(TrainLoad.class);
     /** Ends the load on a slow machine. */
     private static final int ROUNDS_MAX = 4;
     /** The calls of one kind in a round, where a single client makes them. */

@@ -11,10 +11,11 @@ import io.jangada.server.call.internal.EventQueue;
 import io.jangada.server.call.internal.Permit;
 import io.jangada.server.call.internal.Timing;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.text.Loggers;
+import io.jangada.server.internal.text.ScriptMessages;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A call that has passed the {@link FrontDoor}. It checks each request and response, and lets the member end the call.
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
  * <p>gRPC's calls do not allow two threads, so a lock protects each step. What the service sends after the end is dropped. Thread-safe.
  */
 final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
-    private static final Logger LOGGER = Loggers.named("internal.admission.AdmittedCall");
+    private static final Logger LOGGER = LoggerFactory.getLogger(AdmittedCall.class);
 
     private final Admission admission;
     private final Permit permit;
@@ -96,7 +97,7 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     }
 
     private void failed(Throwable unexpected) {
-        LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
+        LOGGER.warn(ScriptMessages.REQUEST_FAILED, unexpected);
         end(Status.UNKNOWN.withCause(unexpected));
     }
 

@@ -39,9 +39,7 @@ import org.slf4j.LoggerFactory;
  * {@code --log-level=debug} it logs all calls. Thread-safe: each call has its own state.
  */
 public final class RequestTimer implements Timing.Source {
-    /** Users' log settings may name this logger. */
-    private static final Logger LOGGER = LoggerFactory
-            .getLogger("io.jangada.server.grpc.SlowRequests");
+    private static final Logger LOGGER = LoggerFactory.getLogger(RequestTimer.class);
 
     private final long slowNanos;
     private final LongSupplier nanos;

@@ -9,7 +9,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.jangada.api.membership.Member;
 import io.jangada.raft.model.EntryId;
 import io.jangada.server.backup.StoredCluster;
-import io.jangada.server.internal.text.Loggers;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +28,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the members from the {@code .snap} files beside etcd's database. Such a file has a Raft snapshot: the ConfState gives the IDs and
@@ -38,7 +38,7 @@ final class EtcdSnapFiles {
     /** A file is in memory three times. It has a few kilobytes, unless the v2 store has keys. */
     static final long FILE_BYTES_MAX = Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
 
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(EtcdSnapFiles.class);
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.snap");
 
     private static final int FILE_CRC = 1;

@@ -4,7 +4,6 @@ package io.jangada.server.backup.internal;
 import io.jangada.api.membership.Member;
 import io.jangada.server.backup.SnapshotRefusedException;
 import io.jangada.server.backup.StoredCluster;
-import io.jangada.server.internal.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the members that a stopped etcd had at the index of its database. It takes them from the source that this version of etcd uses:
@@ -30,7 +30,7 @@ import org.slf4j.Logger;
  * {@linkplain KnownMembers updated learner}. For one thread, which it blocks.
  */
 public final class ImportedMembers {
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(ImportedMembers.class);
 
     private final StoredCluster recorded;
     private final EtcdMeta meta;

@@ -2,11 +2,12 @@
 package io.jangada.server.internal.text;
 
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
 /**
- * The log messages that have etcd's words because a script waits for them. Do not reword them.
+ * The log messages that scripts and alerts wait for. Most have etcd's words. Do not reword them.
  *
  * <p>"Bitnami" is the function {@code is_node_still_a_member} in {@code libetcd.sh} of Bitnami's image. If a pod has data and its cluster
  * is healthy, this function starts the member and reads its log, without a time limit. After some messages the script <b>deletes the
@@ -15,14 +16,17 @@ import org.slf4j.MarkerFactory;
 public final class ScriptMessages {
     /** Marks an error that has the level {@code fatal}, which SLF4J lacks. */
     public static final Marker FATAL = MarkerFactory.getMarker("FATAL");
+    /** The line that each layer logs for an unexpected exception in a request. Alerts match it. */
+    public static final String REQUEST_FAILED = "request failed unexpectedly hint=\"unless the cause is corrupt"
+            + " data or an OOM, report this as a bug\"";
 
-    private static final Logger LOGGER = Loggers.named("internal.ScriptMessages");
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScriptMessages.class);
 
     private ScriptMessages() {}
 
     /** The member serves and votes. etcd's end-to-end tests wait for this ({@code EtcdServerReadyLines}). */
     public static void ready() {
-        Loggers.SERVER.info("ready to serve client requests");
+        LOGGER.info("ready to serve client requests");
     }
 
     /** A peer has admitted this member. Bitnami keeps the data. */

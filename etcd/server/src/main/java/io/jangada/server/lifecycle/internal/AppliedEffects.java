@@ -12,13 +12,13 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.config.CompactionPace;
 import io.jangada.server.corruption.CorruptionChecker;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.metrics.StoreMetrics;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the effects of applied entries outside the store. Apply loop.
@@ -38,7 +38,7 @@ record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, 
         StoreMetrics metrics,
         Clock clock, LargeEntries largeEntries) implements ApplyObserver {
 
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(AppliedEffects.class);
 
     @Override
     public void compacted(long revision, long before) {
@@ -110,7 +110,7 @@ record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, 
     public void standbyChanged() {
         StandbyRecord now = StoredStandby.of(store);
         if (now.getSource() != restrictions.standby().getSource()) {
-            Loggers.SERVER.info(now.getSource() == 0
+            LOGGER.info(now.getSource() == 0
                     ? "cluster is open for writes"
                     : "cluster is a standby source-cluster-id="
                             + Long.toHexString(now.getSource()));

@@ -4,7 +4,6 @@ package io.jangada.server.lifecycle.internal;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.StartException;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.internal.text.ScriptMessages;
 import io.jangada.server.internal.text.StartErrors;
 import java.time.Duration;
@@ -15,12 +14,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The end of a member. A member ends once, for the first reason that occurs; {@link #stopped} reports that reason. Thread-safe.
  */
 final class Ending {
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(Ending.class);
     private static final long REMOVED_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private enum State {

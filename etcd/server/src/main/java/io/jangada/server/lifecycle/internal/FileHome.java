@@ -19,7 +19,6 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.PeerUrlsFile;
 import io.jangada.server.lifecycle.internal.directory.Quarantine;
@@ -48,9 +47,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A member's home on a real machine: files, RocksDB and TCP. Its methods block. */
 final class FileHome implements MemberHome {
+    private static final Logger LOGGER = LoggerFactory.getLogger(FileHome.class);
     private static final int QUOTA_STEPS = 32;
     private static final long SIZE_STEP_BYTES_MIN = 4 << 10;
 
@@ -166,7 +168,7 @@ final class FileHome implements MemberHome {
         RocksBackend open = database;
         try {
             if (open != null && !open.awaitReleased(max.toMillis())) {
-                Loggers.SERVER.warn(
+                LOGGER.warn(
                         "timed out closing the database, because reads are still running. This process cannot"
                                 + " reopen the database until those reads finish");
             }

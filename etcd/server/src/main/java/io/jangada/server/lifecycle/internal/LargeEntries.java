@@ -1,8 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal;
 
-import io.jangada.server.internal.text.Loggers;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles entries that need more memory than this member has. The cluster admitted them before it knew the member's heap (ADR 13). Apply
@@ -12,6 +13,8 @@ import java.util.function.BooleanSupplier;
  * Otherwise the cluster may depend on its log, so it warns and tries to apply the entry.
  */
 final class LargeEntries {
+    private static final Logger LOGGER = LoggerFactory.getLogger(LargeEntries.class);
+
     private final long bytesMax;
     private final BooleanSupplier mayStartOver;
     private boolean hasWarned;
@@ -51,7 +54,7 @@ final class LargeEntries {
             return;
         }
         hasWarned = true;
-        Loggers.SERVER
+        LOGGER
                 .warn("this member is applying a large log entry, which may need more memory than this member's"
                         + " heap allows. If the"
                         + " member runs out of memory, increase its heap. Alternatively, if the cluster accepts"

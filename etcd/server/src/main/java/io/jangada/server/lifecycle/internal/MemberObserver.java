@@ -6,12 +6,12 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.RaftObserver;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.metrics.ServerMetrics;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reacts to events of the member's group. Runs on the group's loops.
@@ -27,7 +27,7 @@ record MemberObserver(long self, LeaseKeeper leases, ServerMetrics metrics, Runn
         Runnable removed,
         Consumer<Throwable> failed) implements RaftObserver {
 
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(MemberObserver.class);
 
     @Override
     public void membershipChanged(ConfState confState, Optional<ConfChange> change) {

@@ -3,12 +3,13 @@ package io.jangada.server.lifecycle.internal;
 
 import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.Quarantine.Step;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a member that has lost its whole WAL directory from passing for a new one, and so from founding its cluster a second time.
@@ -21,6 +22,8 @@ import java.util.Set;
  */
 record MissingLog(StoppedHost files, DataDirectory.Identity identity, Step rebuild,
         Set<Long> storedMembers) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(MissingLog.class);
+
 
     /** Throws if the log is missing, and the cluster has no other member that could repair this one. Changes nothing. */
     void refuseIfAlone() throws StartException, IOException {
@@ -39,7 +42,7 @@ record MissingLog(StoppedHost files, DataDirectory.Identity identity, Step rebui
         }
         files.markLoss();
         if (rebuild == Step.NONE) {
-            Loggers.SERVER.error("the WAL is missing reason=\"{}\" hint=\"{}\"", lost.get(),
+            LOGGER.error("the WAL is missing reason=\"{}\" hint=\"{}\"", lost.get(),
                     "a leader will repair this member. If the other members cannot elect one, stop this member, and"
                             + " put its whole WAL directory back");
         }

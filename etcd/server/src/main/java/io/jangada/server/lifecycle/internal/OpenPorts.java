@@ -9,12 +9,13 @@ import io.jangada.server.console.Console;
 import io.jangada.server.grpc.GatedRegistry;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.http.LocalChannel;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.ports.ClientPorts;
 import io.jangada.server.metrics.ServerMetrics;
 import io.jangada.server.transport.internal.calls.ClientChannels;
 import java.io.IOException;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The first step of a start: the client ports, and the parts that answer there. Calls wait until {@link Serving} opens the registry. The
@@ -22,11 +23,13 @@ import java.util.Optional;
  */
 record OpenPorts(ClientPorts clients, GatedRegistry registry, HttpSite site, Console console,
         ClientChannels channels) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(OpenPorts.class);
+
 
     /** Opens the client ports, and checks that the peer ports are free. */
     static OpenPorts open(SharedParts shared) throws StartException, IOException {
         ServerConfig config = shared.config();
-        config.tlsNotes().forEach(Loggers.SERVER::warn);
+        config.tlsNotes().forEach(LOGGER::warn);
         TlsContexts tls = shared.tls().clients().orElse(null);
 
         ServerMetrics metrics = shared.metrics();

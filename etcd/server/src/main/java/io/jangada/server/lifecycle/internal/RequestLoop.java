@@ -2,8 +2,9 @@
 package io.jangada.server.lifecycle.internal;
 
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.internal.text.Loggers;
+import io.jangada.server.internal.text.ScriptMessages;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An event loop for code that serves clients. If a request fails unexpectedly, it is logged and the member goes on; a failure on the
@@ -12,7 +13,7 @@ import org.slf4j.Logger;
  * @param loop runs the tasks; its owner closes it
  */
 record RequestLoop(EventLoop loop) implements EventLoop {
-    private static final Logger LOGGER = Loggers.named("RequestLoop");
+    private static final Logger LOGGER = LoggerFactory.getLogger(RequestLoop.class);
 
     @Override
     public boolean inLoop() {
@@ -40,7 +41,7 @@ record RequestLoop(EventLoop loop) implements EventLoop {
             try {
                 task.run();
             } catch (RuntimeException unexpected) {
-                LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
+                LOGGER.warn(ScriptMessages.REQUEST_FAILED, unexpected);
             }
         };
     }

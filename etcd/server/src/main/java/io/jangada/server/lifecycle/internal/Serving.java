@@ -7,11 +7,12 @@ import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.StartException;
 import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.internal.text.ScriptMessages;
 import io.jangada.server.services.internal.duties.Publisher;
 import io.jangada.server.services.internal.health.Readiness;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The last step of a start: the member catches up, lets clients in, publishes its attributes, and becomes ready once it votes. The starting
@@ -19,6 +20,7 @@ import java.time.Duration;
  */
 record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
         ClientServices.Parts parts) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Serving.class);
 
     private static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
 
@@ -79,7 +81,7 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
             GroupInternals.of(group.member().node())
                     .updateAddresses(GroupSettings.members(group.data().repair().peerUrls()));
         } catch (StartException malformed) {
-            Loggers.SERVER.warn(
+            LOGGER.warn(
                     "a peer URL in the member list is invalid, so this member keeps using its current peer"
                             + " addresses; check the URLs with etcdctl member list reason=\"{}\"",
                     malformed.getMessage());

@@ -14,7 +14,6 @@ import io.jangada.server.StartException;
 import io.jangada.server.admission.internal.Restrictions;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.UnknownVersionException;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.Quarantine;
 import io.jangada.server.lifecycle.internal.directory.Quarantine.Step;
@@ -30,6 +29,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a member gives up its state or its log, and restarts to get the other members': see {@link Quarantine}. A member that is
@@ -37,7 +37,7 @@ import org.slf4j.Logger;
  */
 final class StateRepair {
     static final String MISMATCH = "the log and the state do not match: ";
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(StateRepair.class);
 
     private final DataDirectory.Identity identity;
     private final boolean rebuilds;

@@ -2,20 +2,20 @@
 package io.jangada.server.lifecycle.internal;
 
 import io.jangada.raftnode.RaftHost;
-import io.jangada.server.internal.text.Loggers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Closes what a start has opened, however far it came. First the member accepts no more clients. Then its parts close, the last one first.
  * Then its threads end. The data closes last, since any of them may read it. Thread-safe: one lock, held while it closes.
  */
 final class Teardown {
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(Teardown.class);
 
     private final Workers workers;
     private final Deque<Part> opened = new ArrayDeque<>();

@@ -3,12 +3,13 @@ package io.jangada.server.services.internal;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.jangada.server.internal.text.Loggers;
+import io.jangada.server.internal.text.ScriptMessages;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Answers calls whose work fails with an unexpected exception, so that no client waits for ever. */
 public final class Unexpected {
-    private static final Logger LOGGER = Loggers.named("grpc.Unexpected");
+    private static final Logger LOGGER = LoggerFactory.getLogger(Unexpected.class);
 
     private Unexpected() {}
 
@@ -21,7 +22,7 @@ public final class Unexpected {
             try {
                 work.run();
             } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-                LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
+                LOGGER.warn(ScriptMessages.REQUEST_FAILED, unexpected);
                 answerInternal(out);
             }
         };

@@ -9,7 +9,6 @@ import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.internal.text.FileErrors;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.services.internal.origin.Origin;
 import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.DirectoryLockedException;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member's data directory. The file {@code member/identity} and its copy name the cluster, its origin and the member;
@@ -40,7 +40,7 @@ public final class DataDirectory implements AutoCloseable {
     /** etcd's member during a rollback. While it exists, no member starts in the data directory. */
     public static final String RETURNING = "member.returning";
 
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(DataDirectory.class);
     private static final String FORMAT = "jangada-member 1";
     /** Has one more line, for the origin. A plain origin keeps the first format, so the member can go back to a release that knows none. */
     private static final String FORMAT_WITH_ORIGIN = "jangada-member 2";

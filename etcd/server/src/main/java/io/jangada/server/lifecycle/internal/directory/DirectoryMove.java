@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal.directory;
 
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves, copies and deletes directories. Each change is durable when its method returns, and a repeated call finishes an interrupted one.
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * Pure functions on the file system; they block.
  */
 public final class DirectoryMove {
-    private static final Logger LOGGER = Loggers.named("DirectoryMove");
+    private static final Logger LOGGER = LoggerFactory.getLogger(DirectoryMove.class);
     private static final String UNFINISHED = ".copy";
     private static final String SET_ASIDE = ".corrupt";
     private static final Disk DISK = new FileDisk();

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal.directory;
 
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.wal.Wal;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sets data aside that this member cannot go on with. The member then recovers like any other that lost data (docs/internals/recovery.md). The file
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  * </pre>
  */
 public final class Quarantine implements RebuildSteps {
-    private static final Logger LOGGER = Loggers.named("Quarantine");
+    private static final Logger LOGGER = LoggerFactory.getLogger(Quarantine.class);
     private static final String FILE = "rebuild";
 
     /** See the table above. */

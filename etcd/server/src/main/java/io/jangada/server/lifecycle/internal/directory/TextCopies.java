@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.lifecycle.internal.directory;
 
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.FileDisk;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The layout of {@link TwoCopies} for text of any length: the files {@code NAME} and {@code NAME.copy}. Each ends with a line that has its
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 final class TextCopies implements TwoCopies.Layout<String> {
     /** The suffix of a file that is being written. */
     static final String PART = ".tmp";
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(TextCopies.class);
 
     private final Disk disk = new FileDisk();
     private final TwoCopies<String> copies = new TwoCopies<>(this);

@@ -13,7 +13,6 @@ import io.jangada.server.http.ConnectionLimit;
 import io.jangada.server.http.HttpListener;
 import io.jangada.server.http.HttpPipeline;
 import io.jangada.server.http.HttpSite;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.transport.internal.calls.ClientChannels;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
@@ -26,13 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The ports for clients: gRPC ports, which also serve HTTP unless {@code --listen-client-http-urls} is set, and HTTP ports. They accept
  * connections as soon as they are open; the registry decides what is served by then. One thread opens and closes them.
  */
 public final class ClientPorts implements AutoCloseable {
-    private static final Logger LOGGER = Loggers.named("ClientPorts");
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClientPorts.class);
 
     private final ServerConfig config;
     private final GatedRegistry registry;

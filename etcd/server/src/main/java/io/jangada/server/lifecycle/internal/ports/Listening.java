@@ -3,7 +3,6 @@ package io.jangada.server.lifecycle.internal.ports;
 
 import io.jangada.network.tcp.NettyLoops;
 import io.jangada.server.config.ServerUrl;
-import io.jangada.server.internal.text.Loggers;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -26,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A place to listen: an IP address, or a Unix socket. Immutable.
@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 public record Listening(SocketAddress address, Class<? extends ServerChannel> channel,
         List<Path> files) {
 
-    private static final Logger LOGGER = Loggers.named("Listening");
+    private static final Logger LOGGER = LoggerFactory.getLogger(Listening.class);
 
     /** Copies the list. */
     public Listening {

@@ -3,20 +3,20 @@ package io.jangada.server.lifecycle.internal.ports;
 
 import io.jangada.network.tcp.Admission;
 import io.jangada.raft.model.Bytes;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.services.internal.origin.Origin;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Admits the peers that have this member's {@link Origin}. It stores what it learns from a peer before it admits that peer, or shows the
  * news to another. Thread-safe: one lock for decisions; the directory publishes the origin.
  */
 public final class OriginKeeper implements Admission {
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(OriginKeeper.class);
 
     private final DataDirectory data;
     private final RandomGenerator random;

@@ -7,7 +7,6 @@ import io.jangada.network.tls.TlsClient;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
-import io.jangada.server.internal.text.Loggers;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.Objects;
@@ -17,12 +16,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The TLS contexts for a member's peers. A member without {@code https} URLs of its own reads its certificate only when it first connects
  * to a peer that has one. Thread-safe: one lock, held while it reads files.
  */
 public final class PeerKeys {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerKeys.class);
+
     private final ServerConfig config;
     private final Source source;
     private final Executor blocking;
@@ -46,7 +49,7 @@ public final class PeerKeys {
             try {
                 contexts = source.open().orElse(null);
             } catch (IOException unusable) { // Releases up to 0.6.0 ignored these files.
-                Loggers.SERVER.warn("connections to https peers will fail reason=\"{}\"",
+                LOGGER.warn("connections to https peers will fail reason=\"{}\"",
                         unusable.getMessage());
             }
         }

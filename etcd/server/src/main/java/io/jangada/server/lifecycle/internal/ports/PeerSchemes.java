@@ -6,7 +6,6 @@ import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.PeerUrlsFile;
 import io.jangada.server.lifecycle.internal.directory.PeerUrlsFile.Content;
 import java.io.IOException;
@@ -17,6 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a connection to a peer uses TLS (ADR 42). A member obeys the scheme of each peer URL, as etcd does.
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: one lock for changes, which publishes the result for the event loops. The file has its own lock.
  */
 public final class PeerSchemes {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerSchemes.class);
+
     private final long self;
     private final boolean listensWithTls;
     private final PeerUrlsFile file;
@@ -78,7 +81,7 @@ public final class PeerSchemes {
         obeyed = stored == null ? null : Obeyed.of(stored);
         isOverruled = stored != null && overrules(config, stored.urls());
         if (isOverruled) {
-            Loggers.SERVER
+            LOGGER
                     .warn("this member listens only with TLS, but knows only http peer URLs, so it"
                             + " connects to all peers with TLS hint=\"if you turn on TLS one member at a time, and"
                             + " this member does not become ready, stop it, and copy member/peer-urls* from a healthy member\"");
@@ -181,7 +184,7 @@ public final class PeerSchemes {
             return;
         }
         String mode = listensWithTls ? "with TLS" : "without TLS";
-        Loggers.SERVER.warn(
+        LOGGER.warn(
                 "a peer URL has another scheme than this member uses member={} peer-urls={} hint=\"{}\"",
                 Long.toHexString(member), String.join(",", urls),
                 "this member connects to all peers " + mode
@@ -202,7 +205,7 @@ public final class PeerSchemes {
                 file.store(current);
                 stored = current.orElse(null);
             } catch (IOException failed) {
-                Loggers.SERVER.warn(
+                LOGGER.warn(
                         "cannot write member/peer-urls hint=\"check the disk, and restart"
                                 + " this member before you change the scheme of a peer URL\"",
                         failed);

@@ -7,7 +7,6 @@ import io.jangada.server.StartException;
 import io.jangada.server.backup.EtcdLog;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.DirectoryMove;
 import io.jangada.server.lifecycle.internal.directory.RenameLock;
@@ -25,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts the data directory of etcd into a member. The etcd must be stopped; its directory may also come from
@@ -43,7 +43,7 @@ import org.slf4j.Logger;
  * later interruption, the next start finishes the import. For the starting thread.
  */
 public final class EtcdImport {
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(EtcdImport.class);
 
     private final ServerConfig config;
     private final ImportPlaces places;

@@ -10,7 +10,6 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.internal.text.StartErrors;
 import io.jangada.server.lifecycle.internal.directory.DataDirectory;
 import io.jangada.server.lifecycle.internal.directory.EmptyState;
@@ -21,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns a stopped member into the only member of a new cluster: {@code --force-new-cluster}. The member keeps its ID, the cluster's ID, its
@@ -30,7 +30,7 @@ import org.slf4j.Logger;
  * the flag. That work also clears any record that the member had lost data. For the starting thread, which it blocks.
  */
 public final class ForcedCluster {
-    private static final Logger LOGGER = Loggers.SERVER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(ForcedCluster.class);
 
     private ForcedCluster() {}
 

@@ -9,7 +9,6 @@ import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.AutoCompaction;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the history automatically, as etcd's compactor does. Every member records the past revisions, so that a new leader knows them.
@@ -30,7 +30,7 @@ import org.slf4j.Logger;
  * fails, the next check repeats it. The loop owns all state.
  */
 public final class AutoCompactor {
-    private static final Logger LOGGER = Loggers.named("AutoCompactor");
+    private static final Logger LOGGER = LoggerFactory.getLogger(AutoCompactor.class);
     private static final Duration REVISIONS_PERIOD = Duration.ofMinutes(5);
     private static final Duration COMPACT_PERIOD_MAX = Duration.ofHours(1);
     private static final int CHECKS_PER_PERIOD = 10;

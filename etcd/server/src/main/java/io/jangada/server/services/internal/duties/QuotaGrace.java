@@ -10,11 +10,11 @@ import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.GraceRecord;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an upgrade from raising NOSPACE (ADR 18). Older releases count compressed bytes, so their databases may have more live bytes than
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
  * for good when the quotas of all members leave that much room. Server loop.
  */
 public final class QuotaGrace {
-    private static final Logger LOGGER = Loggers.named("internal.duties.QuotaGrace");
+    private static final Logger LOGGER = LoggerFactory.getLogger(QuotaGrace.class);
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
     /** With periodic compactions, the history before a compaction is up to twice as long as after it. */
     private static final int GROWTH_FACTOR = 2;

@@ -6,7 +6,6 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.internal.scheduler.Scheduler;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.internal.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.load.RecentClients;
@@ -19,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Observes a member once a second, and whenever a caller asks. It judges the facts only for a caller. A background thread reads the store
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  * publishes the facts.
  */
 public final class Checkup {
-    private static final Logger LOGGER = Loggers.named("internal.health.Checkup");
+    private static final Logger LOGGER = LoggerFactory.getLogger(Checkup.class);
     private static final int TICKS_PER_REPORT = 10;
     /** How long a report waits for the reading. */
     static final Duration PATIENCE = Duration.ofMillis(500);

@@ -8,7 +8,6 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.internal.scheduler.Scheduler;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.health.QuorumFacts.Split;
 import io.jangada.server.services.internal.health.QuorumFacts.Vote;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.slf4j.LoggerFactory;
 
 /** Gathers the facts of a running member from its parts. It reads only memory. Belongs to the server loop. */
 final class Observation {
@@ -45,7 +45,7 @@ final class Observation {
         this.scheduler = scheduler;
         this.trials = trials;
         this.formerPeers = formerPeers;
-        load = new LoadHistory(clients, new RefusalLog(Loggers.named("Load"), member.nanos()));
+        load = new LoadHistory(clients, new RefusalLog(LoggerFactory.getLogger(RefusalLog.class), member.nanos()));
         condition = GroupInternals.of(member.node());
         electionTimeout = Duration.ofMillis(member.config().electionTimeoutMillis());
         history = new History(member.nanos(), electionTimeout);

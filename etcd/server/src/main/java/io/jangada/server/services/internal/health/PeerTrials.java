@@ -5,7 +5,6 @@ import io.jangada.network.Network;
 import io.jangada.network.PeerStats;
 import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.internal.text.Loggers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +17,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tries new connections to the peers that are connected. TLS checks certificates only in the handshake, so an open connection hides wrong
@@ -32,7 +32,7 @@ final class PeerTrials {
     /** How long a round waits for its trials. A later result still counts. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    private static final Logger LOGGER = Loggers.named("internal.health.PeerTrials");
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerTrials.class);
 
     /** The open connection to {@code peer}. Its successor has another {@code number}, and so inherits no failure. */
     record Link(long peer, long number) {

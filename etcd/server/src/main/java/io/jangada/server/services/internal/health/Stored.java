@@ -7,7 +7,6 @@ import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.AuthStore;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.duties.QuotaGrace;
 import java.io.File;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The facts that come from the store and from files. Reading them may block, so a background thread does it. Immutable.
@@ -40,7 +40,7 @@ record Stored(StoreFacts store, StandbyFacts standby, boolean isLearner, List<Di
             StandbyFacts.NONE, false,
             List.of(),
             List.of(), List.of());
-    private static final Logger LOGGER = Loggers.named("internal.health.Stored");
+    private static final Logger LOGGER = LoggerFactory.getLogger(Stored.class);
 
     /**
      * Reads the facts, and writes nothing. Blocks.

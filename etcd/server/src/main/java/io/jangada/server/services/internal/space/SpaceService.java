@@ -9,20 +9,20 @@ import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Turn;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers the calls of a scan. Each step takes one of its caller's turns for long reads, and the work stops when the calls do. A scan
  * proposes nothing, so it needs neither a majority nor free space. Thread-safe.
  */
 public final class SpaceService implements AutoCloseable {
-    private static final Logger LOGGER = Loggers.named("internal.space.SpaceService");
+    private static final Logger LOGGER = LoggerFactory.getLogger(SpaceService.class);
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
     private static final Status TOO_MANY = Status.RESOURCE_EXHAUSTED.withDescription(
             "jangada: the member has reached its limit of " + SpaceScans.SCANS_MAX

@@ -5,9 +5,9 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.EntryMemory;
-import io.jangada.server.internal.text.Loggers;
 import java.util.Comparator;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides before a proposal whether every member has the memory to apply it. The smallest member and the oldest version decide, not the
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
  * @param ownBytes the {@link EntryMemory} of this member, which the state may not have yet
  */
 public record RequestAdmission(long ownBytes) {
-    private static final Logger LOGGER = Loggers.named("internal.admission.RequestAdmission");
+    private static final Logger LOGGER = LoggerFactory.getLogger(RequestAdmission.class);
     /** From this version on, an entry needs no more memory than its allowance says, and the smallest member limits that. */
     static final int BOUNDED_VERSION = 3;
 

@@ -10,7 +10,6 @@ import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.call.internal.CacheMisses;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Turn;
-import io.jangada.server.internal.text.Loggers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -20,13 +19,14 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A call on a stream of HTTP/2. The thread that answers encodes the messages, and the loop writes them. An answer of one message reaches
  * the loop as a single task, when the service closes the call.
  */
 final class Http2Call<A, B> extends ServedCall<A, B> {
-    private static final Logger LOGGER = Loggers.named("internal.transport.Http2Call");
+    private static final Logger LOGGER = LoggerFactory.getLogger(Http2Call.class);
     private static final int READY_BYTES_DEFAULT = 32 << 10;
     /** An estimate of the objects with which a message waits in Netty. They outweigh a tiny message. */
     private static final int WRITE_BYTES = 256;

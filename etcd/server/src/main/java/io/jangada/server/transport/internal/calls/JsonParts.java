@@ -6,20 +6,21 @@ import com.google.protobuf.Descriptors.Descriptor;
 import io.grpc.Status;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.internal.scheduler.Turn;
-import io.jangada.server.internal.text.Loggers;
+import io.jangada.server.internal.text.ScriptMessages;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes a long response as JSON. It prints one short piece when the socket has taken the previous one. So the text is never in memory as a
  * whole, and the loop serves its other connections between two pieces. Belongs to the connection's loop, unless a method says otherwise.
  */
 final class JsonParts {
-    private static final Logger LOGGER = Loggers.named("internal.transport.JsonParts");
+    private static final Logger LOGGER = LoggerFactory.getLogger(JsonParts.class);
     /** The encoded bytes that become one piece of text. */
     private static final int PIECE_BYTES = 24 << 10;
 
@@ -76,7 +77,7 @@ final class JsonParts {
             }
         }, 1, TimeUnit.NANOSECONDS).addListener(done -> {
             if (!done.isSuccess() && !done.isCancelled()) {
-                LOGGER.warn(Loggers.REQUEST_FAILED, done.cause());
+                LOGGER.warn(ScriptMessages.REQUEST_FAILED, done.cause());
                 call.reset();
             }
         });

@@ -18,7 +18,7 @@ import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.methods.ApiMethod;
 import io.jangada.server.internal.methods.MethodTable;
 import io.jangada.server.internal.scheduler.Ticket;
-import io.jangada.server.internal.text.Loggers;
+import io.jangada.server.internal.text.ScriptMessages;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,6 +26,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The life of one call, as its service sees it. A subclass carries the messages.
@@ -36,7 +37,7 @@ import org.slf4j.Logger;
  */
 abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallTransport
         permits Http2Call, LocalCall {
-    private static final Logger LOGGER = Loggers.named("internal.transport.ServedCall");
+    private static final Logger LOGGER = LoggerFactory.getLogger(ServedCall.class);
     static final Status EXPIRED = Status.DEADLINE_EXCEEDED
             .withDescription("context deadline exceeded");
 
@@ -143,7 +144,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
         } catch (StatusException refused) {
             fail(refused.getStatus());
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-            LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
+            LOGGER.warn(ScriptMessages.REQUEST_FAILED, unexpected);
             fail(Status.UNKNOWN
                     .withDescription("request failed unexpectedly: see the member's log"));
         } finally {
@@ -211,7 +212,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
         try (lifetime) {
             lastEvent.run();
         } catch (RuntimeException | LinkageError | VirtualMachineError unexpected) {
-            LOGGER.warn(Loggers.REQUEST_FAILED, unexpected);
+            LOGGER.warn(ScriptMessages.REQUEST_FAILED, unexpected);
         }
     }
 

@@ -2,13 +2,13 @@
 package io.jangada.server.transport.internal.connections;
 
 import io.jangada.network.internal.ChannelTimers;
-import io.jangada.server.internal.text.Loggers;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Limits what the client of an HTTP/2 connection can make the member hold in memory. A complete answer that the client does not read is
@@ -23,7 +23,7 @@ public final class StalledClients extends ChannelInboundHandlerAdapter {
      */
     private static final int UNREAD_BYTES_MAX = 1 << 20;
 
-    private static final Logger LOGGER = Loggers.named("http.StalledClients");
+    private static final Logger LOGGER = LoggerFactory.getLogger(StalledClients.class);
 
     private final Duration timeout;
     private final CountedWindows windows;

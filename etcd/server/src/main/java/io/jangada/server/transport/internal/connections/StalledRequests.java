@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.transport.internal.connections;
 
-import io.jangada.server.internal.text.Loggers;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpRequest;
@@ -12,13 +11,14 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Closes an HTTP/1.1 connection whose client makes the member hold data: the client stops in the middle of a request, or does not read its
  * answer. A connection without an open request may stay. Belongs to the connection's loop.
  */
 public final class StalledRequests extends IdleStateHandler {
-    private static final Logger LOGGER = Loggers.named("http.StalledRequests");
+    private static final Logger LOGGER = LoggerFactory.getLogger(StalledRequests.class);
 
     private boolean isReceiving;
     private int waitingWrites;

@@ -6,7 +6,6 @@ import io.grpc.netty.ProtocolNegotiationEvent;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
 import io.jangada.server.auth.CertificateUser;
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.transport.internal.calls.ClientChannel;
 import io.jangada.server.transport.internal.calls.ConnectionErrors;
 import io.netty.buffer.ByteBuf;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds TLS to an accepted connection. After the handshake, it replaces itself by {@code next}. It reads nothing before it has checked
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  * certificate. Belongs to the connection's loop.
  */
 public final class TlsOpening extends ChannelInboundHandlerAdapter {
-    private static final Logger LOGGER = Loggers.named("http.TlsOpening");
+    private static final Logger LOGGER = LoggerFactory.getLogger(TlsOpening.class);
 
     private final TlsContexts contexts;
     private final ChannelHandler next;

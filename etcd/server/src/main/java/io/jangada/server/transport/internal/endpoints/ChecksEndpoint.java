@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.transport.internal.endpoints;
 
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.transport.internal.exchange.HttpEndpoint;
 import io.jangada.server.transport.internal.exchange.HttpExchange;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A health probe with several checks, such as {@code /readyz}. It answers {@code ok}, or 503 with one line for each check. With
@@ -28,7 +28,7 @@ public record ChecksEndpoint(String name, Supplier<Optional<LocalMember>> member
         implements
             HttpEndpoint {
 
-    private static final Logger LOGGER = Loggers.named("http.ChecksEndpoint");
+    private static final Logger LOGGER = LoggerFactory.getLogger(ChecksEndpoint.class);
 
     /** Gets the result of each check, on a Netty loop. */
     @FunctionalInterface

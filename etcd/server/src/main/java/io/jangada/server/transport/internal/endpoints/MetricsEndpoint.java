@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.transport.internal.endpoints;
 
-import io.jangada.server.internal.text.Loggers;
 import io.jangada.server.transport.internal.exchange.HttpEndpoint;
 import io.jangada.server.transport.internal.exchange.HttpExchange;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -20,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The endpoint {@code /metrics}. It answers any method, and compresses on request, like Prometheus' own handler in etcd. A scrape reads
@@ -29,7 +29,7 @@ public final class MetricsEndpoint implements HttpEndpoint {
     /** More scrapes than these, beside the one that runs, get 503. */
     static final int WAITING_MAX = 64;
 
-    private static final Logger LOGGER = Loggers.named("http.MetricsEndpoint");
+    private static final Logger LOGGER = LoggerFactory.getLogger(MetricsEndpoint.class);
     private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
     /** An element of Accept-Encoding that allows gzip: its weight is not 0 (RFC 9110, 12.5.3). */
     private static final Pattern GZIP = Pattern
