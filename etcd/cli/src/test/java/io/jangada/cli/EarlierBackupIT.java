@@ -34,7 +34,7 @@ class EarlierBackupIT {
     }
 
     @ParameterizedTest(name = "{0} begins: {1}")
-    @CsvSource({"0.5.0, true", "0.5.0, false", "0.6.0, true"})
+    @CsvSource({"0.5.0, true", "0.5.0, false", "0.6.0, true", "0.7.0, true"})
     void eachProgramContinuesAndRestoresTheChainOfTheOther(String name, boolean earlierBegins)
             throws Exception {
         Release earlier = Release.named(name);

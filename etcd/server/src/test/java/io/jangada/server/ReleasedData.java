@@ -27,6 +27,11 @@ record ReleasedData(String name, int version) {
                 .map(words -> new ReleasedData(words[2], Integer.parseInt(words[1]))).toList();
     }
 
+    /** The release with that name, and the later ones. */
+    static List<ReleasedData> since(String name) throws IOException {
+        return all().stream().dropWhile(release -> !release.name().equals(name)).toList();
+    }
+
     /** Extracts the files whose paths start with one of the {@code prefixes}. */
     void extract(Path directory, String... prefixes) throws IOException {
         Path archive = Path.of("src/test/releases", name + ".zip");

@@ -25,6 +25,7 @@ import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.lifecycle.internal.directory.PeerUrlsFile;
 import io.jangada.server.lifecycle.internal.restore.SnapshotRestore;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
@@ -86,6 +87,24 @@ class ReleasedDataTest {
         try (EtcdServer server = EtcdServer.start(config)) {
             server.ready().get();
             assertHasRecordedData(server, directory);
+        }
+    }
+
+    static List<ReleasedData> releasesWithPeerUrls() throws IOException {
+        return ReleasedData.since("0.7.0");
+    }
+
+    /* A member also starts without this file, so its start proves nothing. */
+    @ParameterizedTest
+    @MethodSource("releasesWithPeerUrls")
+    void everyMemberKnowsTheSchemesOfItsPeers(ReleasedData release, @TempDir Path directory)
+            throws Exception {
+        release.extract(directory, "m1", "m2", "m3");
+
+        for (int i = 1; i <= 3; i++) {
+            assertThat(new PeerUrlsFile(directory.resolve("m" + i + "/member")).load().orElseThrow()
+                    .urls()).containsExactly("http://127.0.0.1:12380", "http://127.0.0.1:22380",
+                            "http://127.0.0.1:32380");
         }
     }
 

@@ -32,8 +32,7 @@ class ReleasedGroupTest {
     }
 
     static List<ReleasedData> releasesWithDirectoryStates() throws IOException {
-        return ReleasedData.all().stream().dropWhile(release -> !release.name().equals("0.5.0"))
-                .toList();
+        return ReleasedData.since("0.5.0");
     }
 
     @ParameterizedTest
