@@ -90,7 +90,6 @@
     <test.jvm.computing>-ea "${jvm.shortLived}"</test.jvm.computing>
 
     <jspecify.version>1.0.1</jspecify.version>
-    <asm.version>9.11.1</asm.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <grpc.version>1.85.1</grpc.version>

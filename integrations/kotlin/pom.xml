@@ -12,7 +12,7 @@
   <description>Suspending proposals and reads for Kotlin's coroutines</description>
   <properties>
     <module.name>io.jangada.kotlin</module.name>
-    <kotlin.version>2.2.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
   </properties>
   <dependencies>
     <dependency>
@@ -45,12 +45,13 @@
         <artifactId>kotlin-maven-plugin</artifactId>
         <version>${kotlin.version}</version>
         <configuration>
-          <jvmTarget>17</jvmTarget>
-          <languageVersion>2.0</languageVersion>
-          <apiVersion>2.0</apiVersion>
+          <jvmTarget>${maven.compiler.release}</jvmTarget>
+          <!-- The first Kotlin that can target Java 25. -->
+          <languageVersion>2.3</languageVersion>
+          <apiVersion>2.3</apiVersion>
           <args>
             <arg>-Werror</arg>
-            <arg>-Xjdk-release=17</arg>
+            <arg>-Xjdk-release=${maven.compiler.release}</arg>
           </args>
         </configuration>
         <executions>

@@ -29,7 +29,7 @@ class GateTest {
     private static final List<String> TAGGED = List.of("tlc", "program", "moves", "backups",
             "older-upgrades", "packages", "browser", "seeds");
     private static final List<String> SUITES = Stream
-            .of(List.of("thorough"), TAGGED, List.of("java17", "examples")).flatMap(List::stream)
+            .of(List.of("thorough"), TAGGED, List.of("examples")).flatMap(List::stream)
             .toList();
     /** Each stub prints its call, and fails if that matches a line of the file "failing". */
     private static final String STUB = """
@@ -61,7 +61,7 @@ class GateTest {
 
         assertThat(stages(output)).isEqualTo(GATE);
         assertThat(output).contains("ran tools gate\n", "ran scripts", "ran examples short",
-                " verify -Plint,gate,integrations,oldest,packages,browser ");
+                " verify -Plint,gate,integrations,packages,browser ");
     }
 
     @ParameterizedTest
@@ -105,7 +105,7 @@ class GateTest {
                 "strace", "xz", "helm", "actionlint", "ruff", "micromamba", "touch")) {
             Ran.stub(folder.resolve(program), "");
         }
-        for (String program : List.of("bash", "sed", "xargs", "echo", "rm", "grep")) {
+        for (String program : List.of("bash", "sed", "xargs", "echo", "rm")) {
             Files.copy(Path.of("/bin", program), folder.resolve(program),
                     StandardCopyOption.COPY_ATTRIBUTES);
         }
@@ -162,7 +162,7 @@ class GateTest {
     @FieldSource("SUITES")
     void aFailedSuiteFailsTheRunButStopsNoOther(String suite) throws Exception {
         Files.writeString(root.resolve("failing"),
-                "groups=%1$s \n^%1$s all\n^tools --%1$s".formatted(suite));
+                "groups=%1$s \n^%1$s all".formatted(suite));
 
         Ran ran = run("--all");
 

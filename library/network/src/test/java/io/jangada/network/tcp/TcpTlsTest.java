@@ -177,10 +177,7 @@ class TcpTlsTest {
         none.network().addPeer(Members.peer(1, one.address()));
         one.network().addPeer(Members.peer(2, none.address()));
 
-        // Older JDKs send the alert bad_certificate instead (JDK-8311644).
-        assertThat(failure(none, 1)).contains(Runtime.version().feature() < 23
-                ? "refuses this end's certificate"
-                : "a certificate is required");
+        assertThat(failure(none, 1)).contains("a certificate is required");
         reaches(one, none, 2);
         assertThat(one.heard().received).isEmpty();
     }
