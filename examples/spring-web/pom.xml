@@ -7,7 +7,7 @@
   <version>1</version>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- For Spring Boot 3: -Dspring-boot.version=3.5.16 -->
     <spring-boot.version>4.2.1</spring-boot.version>
   </properties>

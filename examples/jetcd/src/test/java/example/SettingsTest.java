@@ -35,7 +35,8 @@ class SettingsTest {
     }
 
     private static String http(URI uri, HttpRequest.Builder request) throws Exception {
-        HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        return client.send(request.uri(uri).build(), HttpResponse.BodyHandlers.ofString()).body();
+        try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return client.send(request.uri(uri).build(), HttpResponse.BodyHandlers.ofString()).body();
+        }
     }
 }

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 
 /** The counter with Jangada. Every member takes writes and reads. */
 final class JangadaCounter implements Counter {
-    private static final ExecutorService WRITERS = Executors.newCachedThreadPool();
+    private static final ExecutorService WRITERS = Executors.newVirtualThreadPerTaskExecutor();
 
     private final Sum state = new Sum();
     private final RaftHost host;

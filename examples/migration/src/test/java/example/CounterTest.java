@@ -59,7 +59,7 @@ class CounterTest {
     @AfterEach
     void stop() throws Exception {
         while (!members.isEmpty()) {
-            members.remove(members.size() - 1).close();
+            members.removeLast().close();
         }
     }
 

@@ -34,19 +34,20 @@ class CounterController {
     }
 
     private static ResponseEntity<String> added(ProposalResult<Long> result) {
-        if (result instanceof ProposalResult.Applied<Long> applied) {
-            return ResponseEntity.ok("" + applied.result());
-        }
-        if (result instanceof ProposalResult.Refused<Long> refused) {
-            return ResponseEntity.status(503).body("not added: " + refused.reason());
-        }
-        return ResponseEntity.status(504).body("may have been added: " + ((ProposalResult.Unknown<Long>) result).cause());
+        return switch (result) {
+            case ProposalResult.Applied<Long> applied -> ResponseEntity.ok("" + applied.result());
+            case ProposalResult.Refused<Long> refused ->
+                ResponseEntity.status(503).body("not added: " + refused.reason());
+            case ProposalResult.Unknown<Long> unknown ->
+                ResponseEntity.status(504).body("may have been added: " + unknown.cause());
+        };
     }
 
     private static ResponseEntity<String> counted(QueryResult<Long> result) {
-        if (result instanceof QueryResult.Answered<Long> answered) {
-            return ResponseEntity.ok("" + answered.value());
-        }
-        return ResponseEntity.status(503).body("not read: " + ((QueryResult.Refused<Long>) result).reason());
+        return switch (result) {
+            case QueryResult.Answered<Long> answered -> ResponseEntity.ok("" + answered.value());
+            case QueryResult.Refused<Long> refused ->
+                ResponseEntity.status(503).body("not read: " + refused.reason());
+        };
     }
 }

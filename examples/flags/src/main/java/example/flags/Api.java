@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 
-/** The HTTP API. Each request has a thread, so it may wait for its result. */
+/** The HTTP API. Each request has a virtual thread, so it may wait for its result. */
 final class Api implements HttpHandler {
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(30);
 
@@ -61,14 +61,14 @@ final class Api implements HttpHandler {
     }
 
     private Answer write(Change change) {
-        ProposalResult<Boolean> result = node.propose(change.encode(), change.kind().version).join();
-        if (result instanceof ProposalResult.Applied<Boolean> applied) {
-            return value(applied.result(), applied.id().index());
-        }
-        if (result instanceof ProposalResult.Refused<Boolean> refused) {
-            return new Answer(503, "not applied: " + refused.reason());
-        }
-        return new Answer(504, "may have been applied: " + ((ProposalResult.Unknown<Boolean>) result).cause());
+        return switch (node.propose(change.encode(), change.kind().version).join()) {
+            case ProposalResult.Applied<Boolean> applied ->
+                value(applied.result(), applied.id().index());
+            case ProposalResult.Refused<Boolean> refused ->
+                new Answer(503, "not applied: " + refused.reason());
+            case ProposalResult.Unknown<Boolean> unknown ->
+                new Answer(504, "may have been applied: " + unknown.cause());
+        };
     }
 
     private static Consistency consistency(Options query) {
@@ -83,10 +83,11 @@ final class Api implements HttpHandler {
 
     private Answer read(String flag, Consistency how) {
         QueryResult<Boolean> result = node.<Boolean>read(how, () -> flags.isOn(flag)).join();
-        if (result instanceof QueryResult.Answered<Boolean> answered) {
-            return value(answered.value(), answered.index());
-        }
-        return new Answer(503, "not read: " + ((QueryResult.Refused<Boolean>) result).reason());
+        return switch (result) {
+            case QueryResult.Answered<Boolean> answered -> value(answered.value(), answered.index());
+            case QueryResult.Refused<Boolean> refused ->
+                new Answer(503, "not read: " + refused.reason());
+        };
     }
 
     private static Answer value(boolean isOn, long index) {
@@ -94,14 +95,13 @@ final class Api implements HttpHandler {
     }
 
     private Answer replace(long dead, Member member) {
-        ChangeResult result = node.membership().replace(dead, member, CATCH_UP_MAX).join();
-        if (result instanceof ChangeResult.Done done) {
-            return new Answer(200, "voters=" + done.confState().voters());
-        }
-        if (result instanceof ChangeResult.Refused refused) {
-            return new Answer(503, "not changed: " + refused.explanation() + "; leader=" + refused.leader());
-        }
-        return new Answer(504, "may have been changed: " + ((ChangeResult.Unknown) result).cause());
+        return switch (node.membership().replace(dead, member, CATCH_UP_MAX).join()) {
+            case ChangeResult.Done done -> new Answer(200, "voters=" + done.confState().voters());
+            case ChangeResult.Refused refused -> new Answer(503,
+                    "not changed: " + refused.explanation() + "; leader=" + refused.leader());
+            case ChangeResult.Unknown unknown ->
+                new Answer(504, "may have been changed: " + unknown.cause());
+        };
     }
 
     private Answer status() {

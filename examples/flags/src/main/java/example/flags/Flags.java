@@ -48,7 +48,7 @@ final class Flags implements MemoryState<Boolean> {
     @Override
     public void load(Bytes saved) {
         List<String> lines = saved.toUtf8().lines().toList();
-        int found = Integer.parseInt(lines.get(0));
+        int found = Integer.parseInt(lines.getFirst());
         if (found > SNAPSHOT_VERSION) {
             throw new NewerVersionException("the snapshot", found, SNAPSHOT_VERSION);
         }

@@ -58,12 +58,12 @@ public final class Main {
             @Override
             public void stopped(Optional<Throwable> failure) {
                 // The library has logged the failure. A supervisor starts the process again.
-                failure.ifPresent(ignored -> Runtime.getRuntime().halt(1));
+                failure.ifPresent(_ -> Runtime.getRuntime().halt(1));
             }
         });
 
         http.createContext("/", new Api(node, flags));
-        http.setExecutor(Executors.newCachedThreadPool());
+        http.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         http.start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             http.stop(1); // Open requests end first, while the member still runs.

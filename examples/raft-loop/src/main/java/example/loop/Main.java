@@ -66,7 +66,7 @@ public final class Main {
         loop.node.stop();
         try {
             main.join(); // It closes the network and the WAL.
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

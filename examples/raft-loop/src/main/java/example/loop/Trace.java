@@ -29,8 +29,8 @@ record Trace(Options options) {
             case Ready ready ->
                 (labelled("save", ready.entries()) + labelled("apply", ready.committedEntries()))
                         .strip();
-            case Message.Heartbeat ignored -> "";
-            case Message.HeartbeatResponse ignored -> "";
+            case Message.Heartbeat _ -> "";
+            case Message.HeartbeatResponse _ -> "";
             case Message.Propose propose -> route(propose) + labelled("with", propose.entries());
             case Message.AppendRequest append ->
                 route(append) + " commit " + append.commit() + labelled("with", append.entries());

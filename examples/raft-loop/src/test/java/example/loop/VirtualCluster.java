@@ -61,7 +61,7 @@ final class VirtualCluster {
     }
 
     MemoryDisk disk(long id) {
-        return disks.computeIfAbsent(id, ignored -> new MemoryDisk());
+        return disks.computeIfAbsent(id, _ -> new MemoryDisk());
     }
 
     RaftLoop member(long id) {

@@ -92,7 +92,7 @@ final class LocalGroups {
             @Override
             public void stopped(Optional<Throwable> failure) {
                 // The library has logged the failure. A supervisor starts the process again.
-                failure.ifPresent(ignored -> Runtime.getRuntime().halt(1));
+                failure.ifPresent(_ -> Runtime.getRuntime().halt(1));
             }
         });
         service.serve(node, Reply.CODEC,

@@ -67,7 +67,7 @@ final class Steward {
                     () -> local.node().membership().move(from, map.member(to), CATCH_UP)
                             .thenCompose(result -> finishIf(
                                     result instanceof ChangeResult.Done, shard)));
-            case Shard.Split ignored -> split(shard, local, map);
+            case Shard.Split _ -> split(shard, local, map);
         }
     }
 
@@ -93,7 +93,7 @@ final class Steward {
     private void onLeader(Shard shard, LocalGroups.Running group,
             Supplier<CompletableFuture<?>> step) {
         if (steps.size() < STEPS_MAX && group.node().status().isLeader()) {
-            steps.computeIfAbsent(shard.id(), ignored -> step.get());
+            steps.computeIfAbsent(shard.id(), _ -> step.get());
         }
     }
 

@@ -159,7 +159,7 @@ class ShardMachineTest {
     @SuppressWarnings("unchecked")
     private static <R> StateMachine<R> recording(StateMachine<R> machine, List<Command> applied) {
         return (StateMachine<R>) Proxy.newProxyInstance(StateMachine.class.getClassLoader(),
-                new Class<?>[]{StateMachine.class}, (ignored, method, arguments) -> {
+                new Class<?>[]{StateMachine.class}, (_, method, arguments) -> {
                     if (method.getName().equals("apply")) {
                         applied.addAll((List<Command>) arguments[0]);
                     }

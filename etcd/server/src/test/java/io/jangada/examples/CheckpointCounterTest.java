@@ -90,7 +90,7 @@ class CheckpointCounterTest {
                         "-Xmx128m", LoggedProcess.JAVA_OPTIONS,
                         "-Djava.io.tmpdir=" + home, "-cp", System.getProperty("java.class.path"),
                         CheckpointMember.class.getName()),
-                Stream.of(home, id, ports.get(0), ports.get(ports.size() - 1), fault)
+                Stream.of(home, id, ports.getFirst(), ports.getLast(), fault)
                         .map(Object::toString)
                         .toList());
     }

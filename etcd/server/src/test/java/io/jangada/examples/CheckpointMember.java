@@ -65,7 +65,7 @@ final class CheckpointMember extends CheckpointCounter {
                 host.create(config, 0, DirectoryStateMachine.firstState(home.resolve("first")));
             }
             counter.serve(host.start(config, new DirectoryStateMachine<>(counter)),
-                    members.get(members.size() - 1));
+                    members.getLast());
         }
     }
 

@@ -38,7 +38,7 @@ final class ListedServer {
     }
 
     <R> RaftNode<R> start(StateMachine<R> machine) throws IOException, InterruptedException {
-        boolean founds = self.equals(members.get(0)) && host.groups().isEmpty() && allWait();
+        boolean founds = self.equals(members.getFirst()) && host.groups().isEmpty() && allWait();
         GroupConfig.Builder config = founds
                 ? GroupConfig.builder(GROUP, GroupStart.NEW, List.of(self))
                 : GroupConfig.builder(GROUP, GroupStart.JOIN, members);

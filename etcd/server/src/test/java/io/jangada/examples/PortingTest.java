@@ -45,7 +45,7 @@ class PortingTest {
     private final Path home;
     private final List<String> addresses;
     private final Map<Integer, RaftHost> hosts = new TreeMap<>();
-    private final ExecutorService starts = Executors.newCachedThreadPool();
+    private final ExecutorService starts = Executors.newVirtualThreadPerTaskExecutor();
 
     /** Gives each new object the index of its command as its ID. */
     private static final class Registry implements DirectoryState<Long> {

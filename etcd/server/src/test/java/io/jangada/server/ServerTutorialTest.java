@@ -50,7 +50,7 @@ class ServerTutorialTest {
     private void serve(ServerConfig config) throws Exception {
         try (EtcdServer server = EtcdServer.start(config)) {
             server.ready().get(1, TimeUnit.MINUTES);
-            useClient(server.clientAddresses().get(0));
+            useClient(server.clientAddresses().getFirst());
         }
     }
 

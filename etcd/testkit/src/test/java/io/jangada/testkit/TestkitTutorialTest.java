@@ -64,7 +64,7 @@ class TestkitTutorialTest {
             KV kv = client.getKVClient();
             kv.put(KEY, VALUE, PutOption.builder().withAutoRetry().build()).get();
             ETCD.cluster().leader().kill();
-            assertThat(kv.get(KEY).get().getKvs().get(0).getValue()).isEqualTo(VALUE);
+            assertThat(kv.get(KEY).get().getKvs().getFirst().getValue()).isEqualTo(VALUE);
         }
     }
 

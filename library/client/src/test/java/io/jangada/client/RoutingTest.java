@@ -209,14 +209,11 @@ class RoutingTest {
         public static void main(String[] arguments) throws IOException {
             var seeds = List.of(new HostPort("localhost", Integer.parseInt(arguments[0])));
             try (RaftClient client = RaftClient.builder(7, seeds).open()) {
-                CallResult result = client.call(1, Bytes.utf8("add")).join();
-                if (result instanceof CallResult.Applied applied) {
-                    System.out.println("applied: " + applied.result().toUtf8());
-                } else if (result instanceof CallResult.Refused refused) {
-                    System.out.println("not applied: " + refused.explanation());
-                } else if (result instanceof CallResult.Unknown unknown) {
-                    System.out.println("perhaps applied: " + unknown.explanation());
-                }
+                System.out.println(switch (client.call(1, Bytes.utf8("add")).join()) {
+                    case CallResult.Applied applied -> "applied: " + applied.result().toUtf8();
+                    case CallResult.Refused refused -> "not applied: " + refused.explanation();
+                    case CallResult.Unknown unknown -> "perhaps applied: " + unknown.explanation();
+                });
                 var read = client.read(1, Consistency.LINEARIZABLE, Bytes.utf8("count"));
                 if (read.join() instanceof ReadAnswer.Answered answered) {
                     System.out.println("read: " + answered.value().toUtf8());

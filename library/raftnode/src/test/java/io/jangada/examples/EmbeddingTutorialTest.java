@@ -166,15 +166,14 @@ class EmbeddingTutorialTest {
     }
 
     static String tell(ProposalResult<Integer> result) {
-        if (result instanceof ProposalResult.Applied<Integer> applied) {
-            return "now " + applied.result();
-        }
-        if (result instanceof ProposalResult.Refused<Integer> refused) {
-            return refused.retry()
-                    ? "certainly not applied, try again"
-                    : "certainly not applied: " + refused.reason();
-        }
-        return "may have been applied, or be applied later"; // ProposalResult.Unknown
+        return switch (result) {
+            case ProposalResult.Applied<Integer> applied -> "now " + applied.result();
+            case ProposalResult.Refused<Integer> refused when refused.retry() ->
+                "certainly not applied, try again";
+            case ProposalResult.Refused<Integer> refused ->
+                "certainly not applied: " + refused.reason();
+            case ProposalResult.Unknown<Integer> _ -> "may have been applied, or be applied later";
+        };
     }
 
     @Test
@@ -186,9 +185,9 @@ class EmbeddingTutorialTest {
             host.declareNew(config.group());
             nodes.add(host.start(config, new MemoryStateMachine<>(new Stock())));
         }
-        assertThat(tell(nodes.get(0).propose(Bytes.utf8("pears 2")).join())).isEqualTo("now 2");
+        assertThat(tell(nodes.getFirst().propose(Bytes.utf8("pears 2")).join())).isEqualTo("now 2");
 
-        RaftHost host = hosts.get(0);
+        RaftHost host = hosts.getFirst();
         host.stop(config.group()).join();
         for (HostedGroup stored : host.groups()) {
             host.start(stored.config().build(), new MemoryStateMachine<>(new Stock()));
@@ -237,12 +236,7 @@ class EmbeddingTutorialTest {
 
     private static void runsOnVirtualThreadsAndEventLoops(RaftNode<Integer> node)
             throws Exception {
-        var threads = (ExecutorService) Executors.class
-                .getMethod(Runtime.version().feature() < 21
-                        ? "newCachedThreadPool"
-                        : "newVirtualThreadPerTaskExecutor")
-                .invoke(null);
-        try {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<String>> all = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 all.add(threads.submit(() -> tell(node.propose(Bytes.utf8("pears 1")).join())));
@@ -250,19 +244,14 @@ class EmbeddingTutorialTest {
             for (Future<String> one : all) {
                 assertThat(one.get()).startsWith("now ");
             }
-        } finally {
-            threads.shutdown();
         }
 
-        ExecutorService loop = Executors.newSingleThreadExecutor();
-        try {
+        try (ExecutorService loop = Executors.newSingleThreadExecutor()) {
             LinkedBlockingQueue<String> answers = new LinkedBlockingQueue<>();
             CompletableFuture<Void> done = node.propose(Bytes.utf8("pears 1"))
                     .thenAcceptAsync(result -> answers.add(tell(result)), loop);
             done.join();
             assertThat(answers).containsExactly("now 101");
-        } finally {
-            loop.shutdown();
         }
     }
 
@@ -381,7 +370,7 @@ class EmbeddingTutorialTest {
     @Tag("thorough")
     void oneSurvivorRecoversItsGroupInPlace() throws IOException {
         GroupConfig config = GroupConfig.builder(1, GroupStart.NEW, openThree()).build();
-        RaftHost host = hosts.get(0);
+        RaftHost host = hosts.getFirst();
         RaftNode<Integer> node = host.start(config, new MemoryStateMachine<>(new Stock()));
         for (RaftHost other : hosts.subList(1, 3)) {
             other.start(config, new MemoryStateMachine<>(new Stock()));

@@ -3,24 +3,15 @@ package io.jangada.archtest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.source.util.JavacTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.DiagnosticCollector;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Java examples on the pages match code in tests, line by line, apart from indentation. */
 class PagesTest {
@@ -53,41 +44,6 @@ class PagesTest {
                     .as("%s shows what %s does not have: %s", page, source, block)
                     .isNotNegative();
         }
-    }
-
-    /* The build would convert a pattern switch in these tests, but a reader's javac 17 refuses it. The build itself checks the API. */
-    @ParameterizedTest
-    @ValueSource(strings = {"library/raftnode/src/test/java/io/jangada/examples",
-        "etcd/server/src/test/java/io/jangada/examples",
-        "etcd/server/src/test/java/io/jangada/server/ServerTutorialTest.java",
-        "etcd/testkit/src/test/java/io/jangada/testkit/TestkitTutorialTest.java"})
-    void manualUsesTheSyntaxOfJava17(String source) throws IOException {
-        Path path = Checkout.ROOT.resolve(source);
-        JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-        DiagnosticCollector<JavaFileObject> errors = new DiagnosticCollector<>();
-        try (StandardJavaFileManager files = javac.getStandardFileManager(null, null, null)) {
-            var task = (JavacTask) javac.getTask(null, files, errors, List.of("--release", "17"),
-                    null,
-                    files.getJavaFileObjectsFromPaths(
-                            Files.isDirectory(path) ? Checkout.files(path) : List.of(path)));
-
-            assertThat(task.parse()).isNotEmpty();
-        }
-        assertThat(errors.getDiagnostics()).isEmpty();
-    }
-
-    @Test
-    void pageOnVersionsHasThoseOfTheTests() throws IOException {
-        String page = Files.readString(Checkout.ROOT.resolve("docs/library/versions.md"));
-        String pom = Files.readString(Checkout.ROOT.resolve("verification/oldest/pom.xml"));
-
-        assertThat(found("(?m)^\\| [^|]+ \\| (\\d\\S+) \\|", page)).isNotEmpty()
-                .containsExactlyInAnyOrderElementsOf(
-                        found("<\\w+\\.(?:version|oldest)>([^<]+)<", pom));
-    }
-
-    private static List<String> found(String regex, String text) {
-        return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
     }
 
     private static List<String> trimmed(Path file) throws IOException {
