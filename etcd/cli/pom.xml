@@ -75,7 +75,7 @@
     <dependency>
       <groupId>io.opentelemetry.proto</groupId>
       <artifactId>opentelemetry-proto</artifactId>
-      <version>1.11.0-alpha</version>
+      <version>1.12.0-alpha</version>
       <scope>test</scope>
     </dependency>
     <dependency>

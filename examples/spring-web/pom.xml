@@ -20,6 +20,14 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- Only for Spring Boot 3.5, whose Netty is too old for the gRPC client in EtcdClusterTest. The first BOM wins. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>4.2.22.Final</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
