@@ -3,8 +3,11 @@ package io.jangada.wal.disk;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
@@ -14,11 +17,9 @@ import java.util.Optional;
 
 /**
  * The system's text for an error number, in the language that the JDK uses for it. No exception of
- * the JDK has the number itself. This asks the C library through java.lang.foreign, which is a
- * preview in Java 21, but accessible by reflection. Java 17 lacks it. Thread-safe.
+ * the JDK has the number itself. So this class asks the C library. Thread-safe.
  */
 final class SystemTexts {
-    private static final String FOREIGN = "java.lang.foreign.";
     private static final long TEXT_BYTES_MAX = 1 << 12;
 
     private SystemTexts() {}
@@ -50,35 +51,17 @@ final class SystemTexts {
         }
     }
 
+    @SuppressWarnings("restricted") // The caller handles a JVM that denies native access.
     private static String strerror(int number) throws Throwable {
-        Class<?> linkers = type("Linker");
-        Class<?> segments = type("MemorySegment");
-        Class<?> layouts = type("MemoryLayout");
-        Class<?> functions = type("FunctionDescriptor");
-        Class<?> values = type("ValueLayout");
-        Class<?> options = type("Linker$Option").arrayType();
-        Object linker = linkers.getMethod("nativeLinker").invoke(null);
-        Object library = linkers.getMethod("defaultLookup").invoke(linker);
-        Optional<?> address = (Optional<?>) type("SymbolLookup").getMethod("find", String.class)
-                .invoke(library, "strerror");
-        Object parameters = Array.newInstance(layouts, 1);
-        Array.set(parameters, 0, values.getField("JAVA_INT").get(null));
-        Object function = functions.getMethod("of", layouts, layouts.arrayType())
-                .invoke(null, values.getField("ADDRESS").get(null), parameters);
-        MethodHandle strerror = (MethodHandle) linkers
-                .getMethod("downcallHandle", segments, functions, options)
-                .invoke(linker, address.orElseThrow(), function,
-                        Array.newInstance(options.componentType(), 0));
-        Object text = segments.getMethod("reinterpret", long.class)
-                .invoke(strerror.invoke(number), TEXT_BYTES_MAX);
-        return decode((ByteBuffer) segments.getMethod("asByteBuffer").invoke(text));
+        Linker linker = Linker.nativeLinker();
+        MethodHandle strerror = linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("strerror"),
+                FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT));
+        var text = (MemorySegment) strerror.invokeExact(number);
+        return decode(text.reinterpret(TEXT_BYTES_MAX).asByteBuffer());
     }
 
-    private static Class<?> type(String name) throws ClassNotFoundException {
-        return Class.forName(FOREIGN + name);
-    }
-
-    /* Reads byte by byte up to the zero, because the memory after it may not be readable. */
+    /* Reads byte by byte up to the zero, because the memory after it may not be readable. MemorySegment.getString knows few charsets. */
     private static String decode(ByteBuffer text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (byte next = text.get(); next != 0; next = text.get()) {

@@ -50,10 +50,8 @@ class NoRoomTest {
             IOException failure = catchThrowableOfType(IOException.class,
                     () -> full.write(ByteBuffer.allocate(1)));
             assertThat(SystemTexts.ofFullDevice()).hasValue(failure.getMessage());
-            if (Runtime.version().feature() >= 21) {
-                assertThat(SystemTexts.of(28)).hasValue(failure.getMessage());
-                assertThat(SystemTexts.of(122)).get().isNotEqualTo(failure.getMessage());
-            }
+            assertThat(SystemTexts.of(28)).hasValue(failure.getMessage());
+            assertThat(SystemTexts.of(122)).get().isNotEqualTo(failure.getMessage());
         }
     }
 
