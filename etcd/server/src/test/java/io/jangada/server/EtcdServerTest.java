@@ -258,9 +258,11 @@ class EtcdServerTest {
 
     private static HttpResponse<String> http(EtcdServer server, String path) throws Exception {
         int port = server.clientAddresses().get(0).getPort();
-        return HttpClients.sendLast(
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build());
+        try (var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return client.send(
+                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
+                    HttpResponse.BodyHandlers.ofString());
+        }
     }
 
     private static ByteString utf8(String text) {

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -394,7 +395,9 @@ class LongRangeTest {
 
     private static String http(HttpRequest.Builder request)
             throws IOException, InterruptedException {
-        return HttpClients.sendLast(HttpClient.newHttpClient(), request.build()).body();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            return client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+        }
     }
 
     private long sentBytes() throws IOException, InterruptedException {

@@ -75,7 +75,7 @@ class ReadyTest {
 
     @AfterEach
     void close() {
-        HttpClients.shutDown(http);
+        http.shutdownNow();
         members.close();
     }
 

@@ -14,7 +14,6 @@ import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.etcd.AuthenticateRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
-import io.jangada.server.HttpClients;
 import io.jangada.server.OneMember;
 import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
@@ -43,7 +42,7 @@ class ConsoleTest {
 
     @AfterEach
     void stop() {
-        HttpClients.shutDown(client);
+        client.shutdownNow();
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.server.EtcdServer;
-import io.jangada.server.HttpClients;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
@@ -56,7 +55,7 @@ class HttpSiteTest {
 
     @AfterEach
     void stop() {
-        HttpClients.shutDown(client);
+        client.shutdownNow();
         if (server != null) {
             server.close();
         }

@@ -22,13 +22,13 @@ import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.harness.FreePorts;
-import io.jangada.server.HttpClients;
 import io.jangada.server.OneMember;
 import io.jangada.server.RawHttp2;
 import io.jangada.server.config.HttpConfig;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
@@ -243,9 +243,10 @@ class ServedMetricsTest {
 
     private static String served(OneMember member) throws Exception {
         int port = member.server().clientAddresses().get(0).getPort();
-        return HttpClients.sendLast(
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics")).build())
-                .body();
+        try (var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return client.send(HttpRequest
+                    .newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics")).build(),
+                    HttpResponse.BodyHandlers.ofString()).body();
+        }
     }
 }
