@@ -23,6 +23,7 @@ public final class EtcdServer implements AutoCloseable {
 
     private EtcdServer(ServerConfig config, ServerOptions options, UnaryOperator<Network> wires,
             Sampler sampler) throws StartException {
+        Libraries.check();
         running = new AssembledMember(config, options, new RealPlatform(config, wires),
                 new StopExceptions(RebuildNeededException::new, DiskFailedException::of));
         running.start(sampler);

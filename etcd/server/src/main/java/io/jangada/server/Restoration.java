@@ -30,6 +30,7 @@ public final class Restoration {
      */
     public static SnapshotStatus restore(ServerConfig config, Path snapshot, boolean skipDigest,
             RevisionBump bump) throws StartException, IOException {
+        Libraries.check();
         return SnapshotRestore.run(config, snapshot, skipDigest, bump);
     }
 }

@@ -23,6 +23,7 @@ public final class StoppedMember {
      *     file cannot be written
      */
     public static void save(ServerConfig config, Path file) throws StartException {
+        Libraries.check();
         MemberExport.LogEnd ignored = MemberExport.export(config, file);
     }
 
@@ -33,6 +34,7 @@ public final class StoppedMember {
      * @throws StartException if there is no member, it runs, or its state is damaged
      */
     public static void defragment(ServerConfig config) throws StartException {
+        Libraries.check();
         StoredMember.defragment(config);
     }
 }

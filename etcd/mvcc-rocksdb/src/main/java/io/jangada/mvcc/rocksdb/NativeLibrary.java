@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.mvcc.rocksdb;
 
-import io.jangada.mvcc.backend.BackendException;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,13 +52,11 @@ final class NativeLibrary {
      * Loads the library, once for each process. Thread-safe.
      *
      * @throws UnsatisfiedLinkError at every call, if the library cannot be loaded
-     * @throws BackendException if it is too old
      */
     static void load() {
         if (Loaded.FAILURE.isPresent()) {
             throw explained(Loaded.FAILURE.get());
         }
-        RocksVersion.requireUsable();
     }
 
     /** Loads the library in its static initializer, which the JVM runs only once. */

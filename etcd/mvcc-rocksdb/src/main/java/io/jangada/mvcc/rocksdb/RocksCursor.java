@@ -6,7 +6,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.jangada.mvcc.backend.ByteOrder;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -102,18 +101,13 @@ final class RocksCursor implements Cursor {
         if (head.length != bytesMax) {
             head = new byte[bytesMax];
         }
-        valueBytes = copyValue(head);
+        valueBytes = iterator.value(head);
         return ByteString.copyFrom(head, 0, Math.min(bytesMax, valueBytes));
     }
 
     @Override
     public int valueBytes() {
-        return valueBytes >= 0 ? valueBytes : copyValue(NOTHING);
-    }
-
-    /* Returns the length of the whole value. RocksDB 8.8 has no such method for an array. */
-    private int copyValue(byte[] into) {
-        return iterator.value(ByteBuffer.wrap(into));
+        return valueBytes >= 0 ? valueBytes : iterator.value(NOTHING);
     }
 
     @Override

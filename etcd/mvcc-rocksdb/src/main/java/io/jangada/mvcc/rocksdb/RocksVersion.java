@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.mvcc.rocksdb;
 
-import io.jangada.mvcc.backend.BackendException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,14 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDB;
 
 /** A version of RocksDB. An application that embeds the server may bring another one than the program's. */
 record RocksVersion(int major, int minor, int patch) {
 
-    /** The oldest version with which the tests run. */
-    private static final String OLDEST = "8.8.1";
     /** RocksDB writes such a file each time that it opens a database for writing (RocksDB: RocksDB Options File). */
     private static final Pattern OPTIONS = Pattern.compile("OPTIONS-\\d{1,18}");
     private static final Pattern WRITER = Pattern
@@ -28,18 +24,6 @@ record RocksVersion(int major, int minor, int patch) {
     static RocksVersion loaded() {
         RocksDB.Version version = RocksDB.rocksdbVersion();
         return new RocksVersion(version.getMajor(), version.getMinor(), version.getPatch());
-    }
-
-    /** Refuses a RocksDB that lacks the newest method that the backend calls. The native library must be loaded. */
-    static void requireUsable() {
-        try {
-            var unused = CompactRangeOptions.class.getMethod("setCanceled", boolean.class);
-        } catch (NoSuchMethodException missing) {
-            throw new BackendException(
-                    "RocksDB " + loaded() + " is too old: use org.rocksdb:rocksdbjni " + OLDEST
-                            + " or later",
-                    missing);
-        }
     }
 
     /** The version that has last written the database in {@code directory}, if that may have formats that the loaded one lacks. */

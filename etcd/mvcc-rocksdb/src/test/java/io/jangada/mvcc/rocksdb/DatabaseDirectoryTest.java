@@ -129,6 +129,25 @@ final class DatabaseDirectoryTest {
         assertThat(files(directory)).isEqualTo(before);
     }
 
+    /** RocksDB reports a table of an unknown format as damage, after which a member would rebuild its store. */
+    @Test
+    void aDatabaseOfALaterRocksDbIsRefusedByNameAndStaysAsItIs() throws IOException {
+        Path directory = written(Table.CURRENT);
+        byte[] table = Files.readAllBytes(table(directory));
+        table[table.length - 12] = 99; // A table ends with its format version in 4 bytes, and a magic number in 8.
+        Files.write(table(directory), table);
+        Files.writeString(directory.resolve("OPTIONS-999999"),
+                "[Version]\n  rocksdb_version=99.1.0\n");
+        Map<String, Object> before = files(directory);
+
+        assertThatThrownBy(() -> open(directory).close())
+                .isExactlyInstanceOf(BackendException.class)
+                .hasMessageContaining("RocksDB " + RocksVersion.loaded()
+                        + " cannot read this database, which RocksDB 99.1.0 has written");
+
+        assertThat(files(directory)).isEqualTo(before);
+    }
+
     /** The power may fail while RocksDB creates the database. It holds no data at that point. */
     @Test
     void oneWhoseMakingWasCutShortIsMadeAnew() throws IOException {

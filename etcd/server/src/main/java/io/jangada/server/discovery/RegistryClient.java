@@ -24,10 +24,12 @@ import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
+import io.jangada.network.internal.JarCheck;
 import io.jangada.server.config.RegistryConfig;
 import io.jangada.server.grpc.ClientContext;
 import io.jangada.server.grpc.HostLookup;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -91,7 +93,20 @@ final class RegistryClient implements AutoCloseable {
     }
 
     RegistryClient(RegistryConfig config) {
+        requireNetty();
         this.config = config;
+    }
+
+    /* gRPC's client may need a newer Netty than the server does. gRPC would report that as a failed call, and discovery would retry. */
+    private static void requireNetty() {
+        try {
+            Class.forName("io.grpc.netty.GrpcHttp2ConnectionHandler");
+        } catch (LinkageError tooOld) {
+            throw JarCheck.tooOld(ByteToMessageDecoder.class, "what gRPC's client needs",
+                    "Netty 4.2.17", "io.netty:netty-bom");
+        } catch (ClassNotFoundException _) {
+            // The class is internal to gRPC, so a later version may lack it.
+        }
     }
 
     /** The value of {@code key}, from a linearizable read. */

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tcp;
 
-import io.jangada.network.internal.NettyCheck;
+import io.jangada.network.internal.JarCheck;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
@@ -36,7 +36,7 @@ record SocketTypes(boolean isEpoll) {
             1 << 20);
 
     static SocketTypes of(EventLoopGroup loops) {
-        NettyCheck.requireTcp();
+        JarCheck.requireNetty();
         return new SocketTypes(NettyLoops.isEpoll(loops));
     }
 
@@ -45,7 +45,6 @@ record SocketTypes(boolean isEpoll) {
         if (isEpoll) {
             return new DomainSocketAddress(socket.toString());
         }
-        NettyCheck.requireNioDomainSockets();
         return UnixDomainSocketAddress.of(socket);
     }
 

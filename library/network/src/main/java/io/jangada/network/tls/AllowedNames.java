@@ -85,7 +85,7 @@ final class AllowedNames {
         if (others != null) {
             names.addAll(List.of(GeneralNames.getInstance(others.getParsedValue()).getNames()));
         }
-        if (limitsSubjects && parsed.getSubject().size() > 0) {
+        if (limitsSubjects && parsed.getSubject().getRDNs().length > 0) {
             names.add(new GeneralName(parsed.getSubject()));
         }
         return names;

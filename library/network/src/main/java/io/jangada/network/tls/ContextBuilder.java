@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import io.jangada.network.internal.NettyCheck;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -68,7 +67,6 @@ record ContextBuilder(TlsOptions options) {
     }
 
     static SslContextBuilder trustingAnyone(SslContextBuilder builder) {
-        NettyCheck.requireUncheckedTls();
         return builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
                 .endpointIdentificationAlgorithm("");
     }

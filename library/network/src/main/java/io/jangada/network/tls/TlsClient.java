@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import io.jangada.network.internal.NettyCheck;
+import io.jangada.network.internal.JarCheck;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -42,7 +42,7 @@ public record TlsClient(Optional<Path> authorityFile, Optional<KeyFiles> keys, T
      *     belong to the certificate
      */
     public SslContextBuilder context() throws TlsFileException {
-        NettyCheck.requireTls();
+        JarCheck.requireNetty();
         SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
         if (keys.isPresent()) {
             builder.keyManager(new OneKey(TlsMaterial.shown(keys.get())));

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
-import io.jangada.network.internal.NettyCheck;
+import io.jangada.network.internal.JarCheck;
 import io.jangada.network.internal.ReloadedFiles;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
@@ -84,7 +84,7 @@ public final class TlsContexts {
      */
     public static TlsContexts open(PeerTls tls, Executor blocking, InstantSource clock)
             throws TlsFileException {
-        NettyCheck.requireTls();
+        JarCheck.requireNetty();
         return new TlsContexts(tls, new ReloadedFiles<>(files(tls), () -> load(tls, clock)),
                 blocking, clock);
     }

@@ -3,7 +3,7 @@ package io.jangada.network.tls;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.network.internal.NettyCheck;
+import io.jangada.network.internal.JarCheck;
 import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -105,7 +105,7 @@ public final class TlsManagers {
      * @throws IOException if the JDK's TLS refuses the managers
      */
     public TlsContexts.Contexts contexts() throws IOException {
-        NettyCheck.requireTls();
+        JarCheck.requireNetty();
         var checked = new DelegatingTrustManager(trust,
                 new CertificateNames(allowedCommonNames, List.of()));
         ContextBuilder builder = new ContextBuilder(TlsOptions.DEFAULT);

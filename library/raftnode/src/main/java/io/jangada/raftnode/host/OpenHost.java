@@ -3,7 +3,7 @@ package io.jangada.raftnode.host;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
-import io.jangada.network.internal.NettyCheck;
+import io.jangada.network.internal.JarCheck;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.storage.SlabPool;
 import io.jangada.raftnode.Answerer;
@@ -221,7 +221,7 @@ public final class OpenHost {
     /** Opens the log, then the network. If a step fails, closes everything that it has opened. */
     static OpenHost open(HostSettings from) throws IOException {
         if (from.transport().plugged() == null) {
-            NettyCheck.requireTcp(); // Before the disk changes, and before any thread starts.
+            JarCheck.requireNetty(); // Before the disk changes, and before any thread starts.
         }
         WalIdentity identity = from.identity();
         new LossMark(from.disk(), from.walDirectory()).setIfLogIsGone();

@@ -26,13 +26,12 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Logs unary calls that took too long, with the same fields as etcd (etcd: logUnaryRequestStats), and has their timelines made. With
@@ -142,9 +141,9 @@ public final class RequestTimer implements Timing.Source {
                 });
             }
             if (isSlow) {
-                FieldLog.warn(LOGGER, "request stats", fields(call, Duration.ofNanos(took)));
+                log(LOGGER.atWarn(), call, Duration.ofNanos(took));
             } else if (LOGGER.isDebugEnabled()) {
-                FieldLog.debug(LOGGER, "request stats", fields(call, Duration.ofNanos(took)));
+                log(LOGGER.atDebug(), call, Duration.ofNanos(took));
             }
             request = null;
             response = null; // Frees the memory: the call object exists until the client has received the answer.
@@ -175,21 +174,19 @@ public final class RequestTimer implements Timing.Source {
                     : "";
         }
 
-        private Map<String, Object> fields(ServerCall<?, ?> call, Duration took) {
+        private void log(LoggingEventBuilder line, ServerCall<?, ?> call, Duration took) {
             boolean isKv = method.isKv();
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("start time", Instant.now().minus(took));
-            fields.put("time spent", GoDuration.text(took));
-            fields.put("remote",
-                    String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
-                            .replace("/", ""));
-            fields.put("response type", "/" + method.name());
-            fields.put("request count", isKv ? requestCount() : -1);
-            fields.put("request size", isKv ? size(request) : -1);
-            fields.put("response count", isKv ? responseCount() : -1);
-            fields.put("response size", isKv ? size(response) : -1);
-            fields.put("request content", content());
-            return fields;
+            String remote = String
+                    .valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+            line.addKeyValue("start time", Instant.now().minus(took))
+                    .addKeyValue("time spent", GoDuration.text(took))
+                    .addKeyValue("remote", remote.replace("/", ""))
+                    .addKeyValue("response type", "/" + method.name())
+                    .addKeyValue("request count", isKv ? requestCount() : -1)
+                    .addKeyValue("request size", isKv ? size(request) : -1)
+                    .addKeyValue("response count", isKv ? responseCount() : -1)
+                    .addKeyValue("response size", isKv ? size(response) : -1)
+                    .addKeyValue("request content", content()).log("request stats");
         }
 
         private long requestCount() {

@@ -1,11 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.text;
 
-import com.google.protobuf.ByteString;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
 import java.nio.file.FileSystemException;
-import java.security.CodeSource;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,20 +54,11 @@ public final class StartErrors {
                 || one instanceof VerifyError) {
             // The further lines of a VerifyError list the method's bytecode.
             return "a library on the class path is missing or too old ("
-                    + one.toString().lines().findFirst().orElse("") + ")"
-                    + (String.valueOf(one.getMessage()).contains("protobuf")
-                            ? ". The server needs protobuf 3.25.5 or later, and has "
-                                    + protobufJar()
-                            : "");
+                    + one.toString().lines().findFirst().orElse("") + ")";
         }
         return one instanceof FileSystemException file && file.getReason() == null
                 ? file.getClass().getSimpleName() + ": " + file.getMessage()
                 : one.getMessage();
-    }
-
-    private static String protobufJar() {
-        CodeSource source = ByteString.class.getProtectionDomain().getCodeSource();
-        return source == null ? "an unknown version" : String.valueOf(source.getLocation());
     }
 
     private static String oneLine(String message) {

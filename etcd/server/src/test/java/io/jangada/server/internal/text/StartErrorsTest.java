@@ -34,16 +34,16 @@ class StartErrorsTest {
     }
 
     @Test
-    void missingClassOfProtobufNamesItsJar() {
+    void missingClassIsBlamedOnALibrary() {
         assertThat(
                 StartErrors.because(new NoClassDefFoundError("com/google/protobuf/TypeRegistry")))
-                .hasMessageContainingAll("too old", "TypeRegistry", "3.25.5", "protobuf-java-");
+                .hasMessageContainingAll("too old", "TypeRegistry");
     }
 
     @Test
-    void changedClassOfProtobufNamesItsJarAndNoBytecode() {
+    void changedClassIsBlamedOnALibraryWithoutItsBytecode() {
         assertThat(StartErrors.because(new VerifyError(
                 "Bad return type\nType 'com/google/protobuf/MapField'\nBytecode: 1bab")))
-                .hasMessageContainingAll("too old", "3.25.5").hasMessageNotContaining("1bab");
+                .hasMessageContainingAll("too old", "Bad return type").hasMessageNotContaining("1bab");
     }
 }
