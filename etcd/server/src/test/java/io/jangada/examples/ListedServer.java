@@ -45,7 +45,7 @@ final class ListedServer {
         RaftNode<R> node = host.start(config.build(), machine);
         host.answerWith((from, question, reply) -> {
             if (!question.isEmpty()) {
-                var unused = node.membership().addVoter(member(question.toUtf8()), PATIENCE);
+                var _ = node.membership().addVoter(member(question.toUtf8()), PATIENCE);
             }
             reply.accept(node.status().term() > 1 ? Bytes.EMPTY : waiting());
         });
@@ -77,7 +77,7 @@ final class ListedServer {
     void askToBeAdded(RaftNode<?> node, String address) throws InterruptedException {
         for (int i = 0; !node.status().confState().voters().contains(self.id()); i++) {
             long peer = members.get(i % members.size()).id();
-            var unused = host.ask(peer, Bytes.utf8(address), PATIENCE);
+            var _ = host.ask(peer, Bytes.utf8(address), PATIENCE);
             Thread.sleep(200);
         }
     }
