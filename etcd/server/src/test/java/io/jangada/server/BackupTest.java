@@ -223,7 +223,7 @@ class BackupTest {
     @Test
     void clientThatDoesNotReadItsBackupLosesItsPlace() throws Exception {
         ClientLimits limits = new ClientLimits(100, 10_000, 1 << 30, Duration.ofSeconds(10), 0, 0,
-                Map.of());
+                Map.of(), ClientLimits.DEFAULT.warningRequestDuration());
         try (OneMember serving = OneMember.start(
                 OneMember.config(folder.resolve("stalled")).limits(limits).build())) {
             writeMoreThanAWindow(serving);

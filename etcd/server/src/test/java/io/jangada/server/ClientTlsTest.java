@@ -25,6 +25,7 @@ import io.jangada.network.tls.PeerTrust;
 import io.jangada.network.tls.TestAuthority;
 import io.jangada.network.tls.TlsOptions;
 import io.jangada.server.config.ClientLimits;
+import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
@@ -176,7 +177,7 @@ class ClientTlsTest {
     void eachCertificateHasARateOfItsOwnWithoutAuthentication() throws Exception {
         try (EtcdServer server = EtcdServer.start(OneMember.config(folder.resolve("data"))
                 .listenClientUrls("https://127.0.0.1:0")
-                .limits(new ClientLimits(100, 100, 1 << 20, Duration.ZERO, 0, 1, Map.of()))
+                .limits(new ClientLimits(100, 100, 1 << 20, Duration.ZERO, 0, 1, Map.of(), ClientLimits.DEFAULT.warningRequestDuration()))
                 .tls(new TlsConfig(new TlsSide.Files(files), new TlsSide.Plain(),
                         CertificateUse.USER))
                 .build());
@@ -321,7 +322,7 @@ class ClientTlsTest {
                 .http(new HttpConfig(List.of(),
                         ServerUrl.parseList("--listen-metrics-urls",
                                 "https://127.0.0.1:0"),
-                        Set.of("*"), Set.of("for.plain.http.only"), true, false))
+                        Set.of("*"), Set.of("for.plain.http.only"), true, false, ConsoleMode.READ_ONLY))
                 .tls(tls).build();
     }
 

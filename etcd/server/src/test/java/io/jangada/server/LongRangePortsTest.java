@@ -14,6 +14,7 @@ import io.jangada.api.etcd.RangeResponse;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import io.jangada.network.tls.TlsOptions;
+import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
@@ -47,7 +48,7 @@ class LongRangePortsTest {
                 .http(new HttpConfig(httpUrls.isEmpty()
                         ? List.of()
                         : ServerUrl.parseList("--listen-client-http-urls", httpUrls),
-                        List.of(), Set.of("*"), Set.of("*"), true, false))
+                        List.of(), Set.of("*"), Set.of("*"), true, false, ConsoleMode.READ_ONLY))
                 .tls(new TlsConfig(new TlsSide.Files(files), new TlsSide.Plain(),
                         CertificateUse.CONNECTION))
                 .build();

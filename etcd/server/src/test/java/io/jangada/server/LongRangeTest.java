@@ -65,7 +65,7 @@ class LongRangeTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         ClientLimits limits = new ClientLimits(100, 10_000, 32 << 20, Duration.ofMinutes(1), 0, 0,
-                Map.of());
+                Map.of(), ClientLimits.DEFAULT.warningRequestDuration());
         member = OneMember.start(OneMember.config(folder).limits(limits).build());
         kv = KVGrpc.newBlockingStub(member.channel()).withMaxInboundMessageSize(Integer.MAX_VALUE);
         Random random = new Random(1);

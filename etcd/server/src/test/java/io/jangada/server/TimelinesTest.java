@@ -3,6 +3,7 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.StringValue;
 import io.grpc.CallOptions;
@@ -20,7 +21,6 @@ import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.grpc.TraceService;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.Trace;
-import io.jangada.server.trace.Traces;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -115,7 +115,7 @@ class TimelinesTest {
     }
 
     private static List<Trace> kept(ManagedChannel channel, String kind) {
-        return Traces.parse(ClientCalls.blockingUnaryCall(channel, TraceService.LIST,
-                CallOptions.DEFAULT, StringValue.of(kind)).getValue());
+        return List.of(new Gson().fromJson(ClientCalls.blockingUnaryCall(channel, TraceService.LIST,
+                CallOptions.DEFAULT, StringValue.of(kind)).getValue(), Trace[].class));
     }
 }

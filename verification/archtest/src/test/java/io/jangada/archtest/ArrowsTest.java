@@ -91,7 +91,7 @@ class ArrowsTest {
 
     /**
      * A module's first package wires the other ones, which use its values and exceptions. The tests below limit that. They also put all
-     * folders of the server in one order, which only deprecated adapters may break.
+     * folders of the server in one order.
      */
     @Test
     void packagesHaveNoCycles() {
@@ -133,7 +133,6 @@ class ArrowsTest {
         assertThat(House.CLASSES.stream().filter(type -> row(table, type) >= 0)
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(use -> row(table, use.getTargetClass()) > row(table, use.getOriginClass()))
-                .filter(use -> !isOfServerAdapter(use))
                 .map(Dependency::getDescription))
                 .as("uses of a package that docs/reference/code.md lists further up").isEmpty();
     }
@@ -152,8 +151,7 @@ class ArrowsTest {
                 int own = row(table, name);
                 assertThat(IMPORT.matcher(Files.readString(file)).results()
                         .filter(found -> own >= 0 && row(table, found.group(2)) > own)
-                        .map(found -> found.group(1))
-                        .filter(imported -> !isForServerAdapter(name, file, imported)))
+                        .map(found -> found.group(1)))
                         .as("imports of %s that docs/reference/code.md lists further up", file)
                         .isEmpty();
             }
@@ -201,23 +199,6 @@ class ArrowsTest {
                                 values.or(
                                         resideInAPackage("io.jangada.simulation.internal.seed")))))
                 .check(House.CLASSES);
-    }
-
-    private static boolean isOfServerAdapter(Dependency use) {
-        return use.getOriginClass().getPackageName().startsWith("io.jangada.server.")
-                && CompatibilityCodeTest.comesFromDeprecatedCode(use);
-    }
-
-    private static boolean isForServerAdapter(String inPackage, Path file, String imported) {
-        String importer = inPackage + "." + file.getFileName().toString().replace(".java", "");
-        return House.CLASSES.stream().filter(type -> isWithin(type, importer))
-                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                .anyMatch(
-                        use -> isWithin(use.getTargetClass(), imported) && isOfServerAdapter(use));
-    }
-
-    private static boolean isWithin(JavaClass type, String topLevel) {
-        return (type.getName() + "$").startsWith(topLevel + "$");
     }
 
     /** The full names of the packages in the table of {@code module}, from its bottom. */

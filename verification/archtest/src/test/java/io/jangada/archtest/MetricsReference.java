@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.archtest;
 
+import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.testkit.EtcdCluster;
 import java.io.IOException;
@@ -69,7 +70,7 @@ final class MetricsReference {
 
     private static String scrape() throws Exception {
         HttpConfig extensive = new HttpConfig(List.of(), List.of(), Set.of("*"), Set.of("*"), true,
-                true);
+                true, ConsoleMode.READ_ONLY);
         try (EtcdCluster cluster = EtcdCluster.builder().members(2)
                 .options(config -> config.http(extensive)).start();
                 HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)

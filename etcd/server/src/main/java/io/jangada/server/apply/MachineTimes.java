@@ -27,25 +27,4 @@ public interface MachineTimes<R> {
     default boolean isStarting() {
         return false;
     }
-
-    /**
-     * An observer that calls {@code slow} for each slow batch, and ignores everything else.
-     *
-     * @deprecated implement this interface
-     */
-    @Deprecated
-    static <R> MachineTimes<R> of(Runnable slow) {
-        return new MachineTimes<>() {
-            @Override
-            public void slow() {
-                slow.run();
-            }
-
-            @Override
-            public void applied(List<Command> batch, List<R> results, long nanos) {}
-
-            @Override
-            public void restoring(boolean begins) {}
-        };
-    }
 }

@@ -2,7 +2,6 @@
 package io.jangada.server.apply;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeRequest.SortTarget;
 import io.jangada.api.etcd.RangeResponse;
@@ -81,22 +80,6 @@ public final class RangeReader {
      */
     public static RangeResponse.Builder read(Source source, RangeRequest request) {
         return read(source, request, Allowance.unlimited());
-    }
-
-    /**
-     * The answer to {@code request} from {@code view}, whose key-values have at most {@code bytesMax} bytes.
-     *
-     * @throws RequestRejected if they have more, or the revision is compacted or in the future
-     * @deprecated it reads the whole answer before it refuses it: call {@link #read(Source, RangeRequest, Allowance)}
-     */
-    @Deprecated
-    public static RangeResponse.Builder read(ReadView view, RangeRequest request, long bytesMax) {
-        RangeResponse.Builder response = read(Source.of(view), request);
-        if (response.getKvsList().stream().mapToLong(MessageLite::getSerializedSize)
-                .sum() > bytesMax) {
-            throw new RequestRejected(EtcdError.TOO_MANY_REQUESTS);
-        }
-        return response;
     }
 
     /**

@@ -32,27 +32,6 @@ public record TimedMachine<R>(StateMachine<R> machine, Clock clock, Duration exp
     private static final Logger LOGGER = LoggerFactory.getLogger(TimedMachine.class);
     private static final String TOO_LONG = "apply request took too long took={}ms expected-duration={}ms requests={} last-index={}";
 
-    /**
-     * A machine that calls {@code slow} for each slow batch.
-     *
-     * @deprecated use the constructor that takes {@link MachineTimes}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public TimedMachine(StateMachine<R> machine, Clock clock, Duration expected, Runnable slow) {
-        this(machine, clock, expected, MachineTimes.of(slow));
-    }
-
-    /**
-     * Called for each slow batch.
-     *
-     * @deprecated call {@link #times}
-     */
-    @Deprecated
-    public Runnable slow() {
-        return times::slow;
-    }
-
     @Override
     public List<R> apply(List<Command> batch) {
         long startNanos = clock.nanos();

@@ -27,17 +27,6 @@ import java.util.List;
 public record TxnReader(RangeReader.Source source, long revision, long compactRevision,
         Allowance allowance) {
 
-    /**
-     * A reader without a memory limit.
-     *
-     * @deprecated use the constructor that takes an {@link Allowance}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public TxnReader(RangeReader.Source source, long revision, long compactRevision) {
-        this(source, revision, compactRevision, Allowance.unlimited());
-    }
-
     /** Whether all operations of {@code txn} are ranges, in both branches and in nested transactions. */
     public static boolean isReadOnly(TxnRequest txn) {
         return isReadOnly(txn.getSuccessList()) && isReadOnly(txn.getFailureList());

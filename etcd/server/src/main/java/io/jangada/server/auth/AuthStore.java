@@ -31,7 +31,7 @@ public final class AuthStore {
     private static final byte FORMAT = 1;
     /** From this version of the state on, {@link Decision} checks the permissions for entries. */
     private static final int DECISION_VERSION = 2;
-    /** From this version on, a permission of an unknown type gives an entry no access. {@link AccessGuard} gives none in any version. */
+    /** From this version on, a permission of an unknown type gives an entry no access. {@link AccessControl} gives none in any version. */
     private static final int KNOWN_TYPES_VERSION = 4;
     static final ByteString STATE = ByteString.copyFromUtf8("auth/state");
     static final ByteString USER = ByteString.copyFromUtf8("auth/user/");
@@ -112,16 +112,6 @@ public final class AuthStore {
         }
         return new AuthState(row.byteAt(1) != 0, row.substring(2).asReadOnlyByteBuffer().getLong(),
                 users, roles);
-    }
-
-    /**
-     * The error if the caller in the header of {@code request} lacks the permission; empty if the entry may be applied.
-     *
-     * @deprecated call {@link #refusal(ApplyBatch, InternalRaftRequest, int)}
-     */
-    @Deprecated
-    public Optional<EtcdError> refusal(ApplyBatch batch, InternalRaftRequest request) {
-        return refusal(batch, request, KNOWN_TYPES_VERSION);
     }
 
     /** The same check by the rules of {@code version}, which all members know. */

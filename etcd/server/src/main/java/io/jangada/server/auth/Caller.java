@@ -2,7 +2,6 @@
 package io.jangada.server.auth;
 
 import io.jangada.api.etcd.RequestHeader;
-import io.jangada.server.call.internal.RequestContext;
 
 /**
  * The user for whom a request is carried out. It travels in the request's context, and in the header of its log entry. Immutable.
@@ -16,18 +15,6 @@ public record Caller(String user, long authRevision) {
 
     /** The member itself, with all permissions. No client can pretend to be it, since members write the headers. */
     public static final Caller MEMBER = new Caller("", -1);
-
-    /**
-     * The caller of the request that a service handles on this thread. On other threads it is {@link #ANONYMOUS}: so read it before you
-     * pass the work on.
-     *
-     * @deprecated a member passes the context of a call as an argument; this serves programs that wire the services themselves
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static Caller current() {
-        return RequestContext.ambient().permit().caller();
-    }
 
     static Caller of(RequestHeader header) {
         return new Caller(header.getUsername(), header.getAuthRevision());

@@ -2,8 +2,6 @@
 package io.jangada.server.auth;
 
 import io.grpc.Metadata;
-import io.jangada.server.admission.internal.CallPermit;
-import io.jangada.server.call.internal.RequestContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,31 +22,7 @@ public sealed interface Credential {
     record CommonName(String user) implements Credential {}
 
     /**
-     * The credential of the call that this thread handles.
-     *
-     * @deprecated the server does not need it: {@link Caller#current} is the caller
-     */
-    @Deprecated
-    static Credential current() {
-        return RequestContext.ambient().permit() instanceof CallPermit permit
-                ? permit.credential()
-                : new None();
-    }
-
-    /**
-     * Adds the token to the headers of a call that is made for its owner. A common name cannot be passed on like this.
-     *
-     * @deprecated the server does not need it
-     */
-    @Deprecated
-    default void addTo(Metadata headers) {
-        if (this instanceof Token(String text)) {
-            headers.put(Headers.TOKEN, text);
-        }
-    }
-
-    /**
-     * The credential of a call: its token, or otherwise the common name. If an HTTP gateway or a member of version 1 made the call, the
+     * The credential of a call: its token, or otherwise the common name. If an HTTP gateway made the call, the
      * certificate is not the client's, so its name does not count (etcd: AuthInfoFromCtx, AuthInfoFromTLS).
      */
     static Credential of(Metadata headers, Optional<String> commonName) {
@@ -59,7 +33,7 @@ public sealed interface Credential {
                     ? text.substring(Headers.BEARER.length())
                     : text);
         }
-        return headers.containsKey(Headers.GATEWAY) || headers.containsKey(Headers.FORWARDED)
+        return headers.containsKey(Headers.GATEWAY) 
                 ? new None()
                 : commonName.<Credential>map(CommonName::new).orElseGet(None::new);
     }
@@ -72,9 +46,6 @@ public sealed interface Credential {
 
     /** The names of etcd's metadata. */
     final class Headers {
-
-        /** A member of version 1 adds this header to calls that it forwards to the leader. */
-        public static final Metadata.Key<String> FORWARDED = ascii("jangada-forwarded");
 
         private static final Metadata.Key<String> TOKEN = ascii("token");
         private static final Metadata.Key<String> AUTHORIZATION = ascii("authorization");

@@ -123,17 +123,8 @@ public final class Passwords implements AutoCloseable {
     /**
      * Hashes a password, and passes the hash to {@code answer} on another thread.
      *
+     * @param failed runs if the work fails unexpectedly, possibly after {@code answer} has begun
      * @return false if too many tasks wait; then nothing else happens
-     * @deprecated call {@link #hash(String, Consumer, Runnable)}, which reports a failure
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean hash(String password, Consumer<String> answer) {
-        return hash(password, answer, () -> {});
-    }
-
-    /**
-     * Like the other {@code hash}. If the work fails unexpectedly, {@code failed} runs, possibly after {@code answer} has begun.
      */
     public boolean hash(String password, Consumer<String> answer, Runnable failed) {
         return execute(() -> answer.accept(new String(
@@ -151,19 +142,11 @@ public final class Passwords implements AutoCloseable {
      * Checks a password, and passes the result to {@code answer} on another thread. An empty hash stands for a user who does not exist: the
      * result is false, after the same time.
      *
-     * @param address the client's, from {@link ClientAddress}
+     * @param address the client's address, by which guesses are counted
      * @param hash made of the correct password
+     * @param failed as in {@link #hash}
      * @return false if too many tasks wait, or too many passwords were checked for this name and address; then nothing else happens
-     * @deprecated call {@link #check(String, String, String, ByteString, Consumer, Runnable)}, which reports a failure
      */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean check(String name, String address, String password, ByteString hash,
-            Consumer<Boolean> answer) {
-        return check(name, address, password, hash, answer, () -> {});
-    }
-
-    /** Like the other {@code check}, with {@code failed} as in {@link #hash}. */
     public boolean check(String name, String address, String password, ByteString hash,
             Consumer<Boolean> answer, Runnable failed) {
         Guesser guesser = new Guesser(name, address);

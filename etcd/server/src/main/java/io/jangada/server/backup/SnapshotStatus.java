@@ -13,14 +13,4 @@ package io.jangada.server.backup;
  */
 public record SnapshotStatus(long hash, long revision, long rows, long bytes, long keys,
         String version) {
-    /**
-     * The figures without the version, which only etcd 3.6 and later write.
-     *
-     * @deprecated use the constructor that takes all components
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public SnapshotStatus(long hash, long revision, long rows, long bytes) {
-        this(hash, revision, rows, bytes, 0, "");
-    }
 }

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcd.SnapshotResponse;
 import io.jangada.mvcc.ReadView;
+import io.jangada.server.call.internal.CallTransport;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.config.Versions;
 import io.jangada.server.error.EtcdError;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +39,7 @@ final class SnapshotStream {
     private final SnapshotStreams all;
     private final ServerCallStreamObserver<SnapshotResponse> out;
     private final Ticket ticket;
-    private final Runnable reset;
+    private final CallTransport transport;
     private final long stallNanos;
     private final MessageDigest digest = SnapshotFile.sha256();
     /** Set by the one thread that ends this backup. */
@@ -51,14 +53,12 @@ final class SnapshotStream {
      * A new backup. Must be called while the call starts.
      *
      * @param all learns when the backup is over
-     * @param reset resets the stream, if that is possible
      */
-    SnapshotStream(SnapshotStreams all, ServerCallStreamObserver<SnapshotResponse> out,
-            Runnable reset) {
+    SnapshotStream(SnapshotStreams all, ServerCallStreamObserver<SnapshotResponse> out) {
         this.all = all;
         this.out = out;
         this.ticket = RequestContext.of(out).ticket();
-        this.reset = reset;
+        this.transport = Objects.requireNonNull(RequestContext.of(out).transport());
         Duration stallTimeout = all.member().config().limits().stallTimeout();
         this.stallNanos = stallTimeout.compareTo(Duration.ZERO) > 0
                 ? stallTimeout.toNanos()
@@ -123,8 +123,8 @@ final class SnapshotStream {
                             + " bytes={} of={}",
                     sentBytes,
                     sentBytes + part.size() + remainingBytes);
-            // The reset drops the parts that wait for the client. Calls without a client port cannot be reset, and get the error instead.
-            reset.run();
+            // The reset drops the parts that wait for the client.
+            transport.reset();
             throw EtcdError.TIMEOUT.exception();
         }
         digest.update(part.asReadOnlyByteBuffer());

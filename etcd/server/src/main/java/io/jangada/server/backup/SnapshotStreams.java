@@ -3,10 +3,6 @@ package io.jangada.server.backup;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcd.SnapshotResponse;
-import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.call.internal.AnswerStream;
-import io.jangada.server.call.internal.RequestContext;
-import io.jangada.server.call.internal.compat.Placeholders;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayDeque;
@@ -30,32 +26,15 @@ public final class SnapshotStreams implements AutoCloseable {
     private static final int IDLE_SECONDS = 10;
 
     private final LocalMember member;
-    private final AnswerStream.Source streams;
     private final Set<SnapshotStream> open = new HashSet<>();
     private final Queue<SnapshotStream> waiting = new ArrayDeque<>();
     private final ThreadPoolExecutor threads;
     /** The closing thread writes it; the backup threads read it. */
     private volatile boolean closed;
 
-    /** The backups of {@code member}, for calls that come through its client ports. Creates the threads only when there is work. */
+    /** The backups of {@code member}. Creates the threads only when there is work. */
     public SnapshotStreams(LocalMember member) {
-        this(member, AnswerStream::ofTransport);
-    }
-
-    /**
-     * The backups of {@code member}, behind gRPC's own server.
-     *
-     * @param answers makes the client ports reset streams whose clients do not read
-     * @deprecated use {@link #SnapshotStreams(LocalMember)}
-     */
-    @Deprecated
-    public SnapshotStreams(LocalMember member, LongAnswers answers) {
-        this(member, new Placeholders(answers));
-    }
-
-    private SnapshotStreams(LocalMember member, AnswerStream.Source streams) {
         this.member = member;
-        this.streams = streams;
         this.threads = new ThreadPoolExecutor(OPEN_MAX, OPEN_MAX, IDLE_SECONDS, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(), // Only open backups add tasks.
                 Thread.ofPlatform().daemon().name("backup-" + member.config().name() + "-", 0).factory());
@@ -64,9 +43,7 @@ public final class SnapshotStreams implements AutoCloseable {
 
     /** Starts a backup when it is its turn. Must be called while the call starts. Does not block. */
     public void start(ServerCallStreamObserver<SnapshotResponse> out) {
-        SnapshotStream added = new SnapshotStream(this, out,
-                streams.of(RequestContext.of(out), out,
-                        SnapshotResponse.getDefaultInstance())::reset);
+        SnapshotStream added = new SnapshotStream(this, out);
         added.start();
         if (!admit(added)) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());

@@ -44,17 +44,6 @@ public final class ClusterVersion {
     private long takesOverNanos;
 
     /**
-     * Manages the version on a member that never takes over the leadership from an older member.
-     *
-     * @deprecated call {@link #of}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public ClusterVersion(LocalMember member, IntSupplier lowest) {
-        this(member, lowest, ignored -> 0);
-    }
-
-    /**
      * Manages the version on {@code member}.
      *
      * @param lowest the lowest version that any member knows, as far as this one has learned

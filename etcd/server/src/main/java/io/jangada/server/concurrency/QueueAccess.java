@@ -4,7 +4,7 @@ package io.jangada.server.concurrency;
 import io.grpc.stub.StreamObserver;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
@@ -21,7 +21,7 @@ import io.jangada.server.member.LocalMember;
  * @param access checks the permissions of waiting clients again
  */
 public record QueueAccess(LocalMember member, WatchHub hub, EventLoop watchLoop, KvService kv,
-        LeaseService leases, AccessGuard access) {
+        LeaseService leases, AccessControl access) {
 
     /** The member's services on behalf of the call that {@code out} answers. */
     LocalKv servicesFor(StreamObserver<?> out) {

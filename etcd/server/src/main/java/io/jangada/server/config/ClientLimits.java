@@ -39,15 +39,7 @@ public record ClientLimits(int connectionsMax, int rangesWaitingMax, long respon
 
     /** The defaults of the flags. */
     public static final ClientLimits DEFAULT = new ClientLimits(32_768, 65_536,
-            Runtime.getRuntime().maxMemory() / 4, Duration.ofMinutes(1), 0, 0, Map.of());
-
-    /** Limits with etcd's default for slow requests, 300 ms. */
-    public ClientLimits(int connectionsMax, int rangesWaitingMax, long responseBytesMax,
-            Duration stallTimeout, int streamResetsMax, int userRequestsPerSecond,
-            Map<String, Integer> methodRequestsPerSecond) {
-        this(connectionsMax, rangesWaitingMax, responseBytesMax, stallTimeout, streamResetsMax,
-                userRequestsPerSecond, methodRequestsPerSecond, Duration.ofMillis(300));
-    }
+            Runtime.getRuntime().maxMemory() / 4, Duration.ofMinutes(1), 0, 0, Map.of(), Duration.ofMillis(300));
 
     public ClientLimits {
         methodRequestsPerSecond = Map.copyOf(methodRequestsPerSecond);

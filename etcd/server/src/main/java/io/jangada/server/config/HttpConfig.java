@@ -24,15 +24,7 @@ public record HttpConfig(List<ServerUrl> listenClientHttpUrls, List<ServerUrl> l
 
     /** All hosts and origins, the JSON API, and no additional URLs. */
     public static final HttpConfig DEFAULT = new HttpConfig(List.of(), List.of(), Set.of("*"),
-            Set.of("*"), true, false);
-
-    /** The same with the console as it is by default: read-only. */
-    public HttpConfig(List<ServerUrl> listenClientHttpUrls, List<ServerUrl> listenMetricsUrls,
-            Set<String> corsOrigins, Set<String> hostWhitelist, boolean gateway,
-            boolean extensiveMetrics) {
-        this(listenClientHttpUrls, listenMetricsUrls, corsOrigins, hostWhitelist, gateway,
-                extensiveMetrics, ConsoleMode.READ_ONLY);
-    }
+            Set.of("*"), true, false, ConsoleMode.READ_ONLY);
 
     public HttpConfig {
         listenClientHttpUrls = List.copyOf(listenClientHttpUrls);

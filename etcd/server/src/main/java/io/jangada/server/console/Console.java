@@ -7,7 +7,7 @@ import io.grpc.Status;
 import io.jangada.network.Network;
 import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.internal.GroupInternals;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
@@ -17,7 +17,7 @@ import io.jangada.server.internal.time.TimerGrid;
 import io.jangada.server.leader.LeaderCalls.Peers;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.metrics.ServerMetrics;
-import io.jangada.server.trace.Traces;
+import io.jangada.server.trace.internal.TraceStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -46,7 +46,7 @@ public final class Console {
     private volatile @Nullable Serving serving;
 
     /** The starting thread writes it once; the Netty loops read it. */
-    private volatile @Nullable Traces traces;
+    private volatile @Nullable TraceStore traces;
 
     /** The starting thread writes it once; any thread reads it. */
     private volatile Supplier<JsonObject> health = JsonObject::new;
@@ -64,7 +64,7 @@ public final class Console {
         void failed(Status why);
     }
 
-    private record Serving(AccessGuard access, Recent member, Recent cluster, Recent election,
+    private record Serving(AccessControl access, Recent member, Recent cluster, Recent election,
             LongSupplier nanos) {}
 
     /** Creates the console of a member that is starting. {@code metrics} are the metrics of that member. */
@@ -102,7 +102,7 @@ public final class Console {
     }
 
     /** Answers pages from now on. {@code access} knows their users. Must be called once, after {@link #attach}. */
-    public void serve(AccessGuard access, Peers peers) {
+    public void serve(AccessControl access, Peers peers) {
         MemberFigures own = figures;
         if (own != null) {
             ClusterFigures cluster = new ClusterFigures(own, peers, events, stateVersions);
@@ -138,7 +138,7 @@ public final class Console {
     }
 
     /** Makes the console show the timelines in {@code kept}. Must be called once. */
-    public void show(Traces kept) {
+    public void show(TraceStore kept) {
         traces = kept;
     }
 
@@ -194,7 +194,7 @@ public final class Console {
     }
 
     private Optional<Requests> requests(Serving open, Caller caller) {
-        return Optional.ofNullable(traces).map(kept -> new Requests(kept.store(),
+        return Optional.ofNullable(traces).map(kept -> new Requests(kept,
                 user -> open.access.isRoot(caller) || user.equals(caller.user()), open.nanos));
     }
 

@@ -194,24 +194,9 @@ public final class CorruptionChecker {
         Started present = started;
         if (present != null) {
             present.hashes.compacted(revision, before);
-        }
-        reportHash(revision);
-    }
-
-    /**
-     * The history is compacted up to {@code revision}. Apply loop.
-     *
-     * @deprecated call {@link #compacted(long, long)}, which also serves {@link #hashBeforeCompaction}
-     */
-    @Deprecated
-    public void compacted(long revision) {
-        reportHash(revision);
-    }
-
-    private void reportHash(long revision) {
-        Started present = started;
-        if (present != null && config.compactHashCheck()) {
-            present.reporter.compacted(revision);
+            if (config.compactHashCheck()) {
+                present.reporter.compacted(revision);
+            }
         }
     }
 

@@ -102,21 +102,6 @@ public final class Authentication {
         out.onError(error.exception());
     }
 
-    /**
-     * Gives a token to {@code user}, whom this member has already identified. The token is empty if authentication is off. Any thread.
-     *
-     * @deprecated only {@link LeaderLink} needs such a token
-     */
-    @Deprecated
-    void give(String user, Answer answer) {
-        AuthState state = auth.state();
-        if (state.enabled()) {
-            give(RequestContext.NONE, user, state.revision(), answer);
-        } else {
-            answer.given("", member.store().revision());
-        }
-    }
-
     private void give(RequestContext call, String user, long checkedRevision, Answer answer) {
         switch (tokens) {
             case JwtTokens jwt -> jwt.give(user, checkedRevision).ifPresentOrElse(

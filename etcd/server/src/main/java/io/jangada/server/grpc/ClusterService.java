@@ -19,7 +19,6 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Members;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.cluster.ClusterChange;
-import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.cluster.PeerUrls;
 import io.jangada.server.error.EtcdError;
@@ -47,19 +46,6 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         this.member = member;
         this.clock = clock;
         this.leader = leader;
-    }
-
-    /**
-     * Serves {@code member}, and passes changes to the leader's client port.
-     *
-     * @param changes carries out the changes while this member leads
-     * @deprecated use the constructor that takes {@link LeaderCalls}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public ClusterService(LocalMember member, ClusterChanges changes, InstantSource clock,
-            LeaderLink link) {
-        this(member, clock, link.calls(changes));
     }
 
     @Override
@@ -93,12 +79,11 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         PeerUrls urls = PeerUrls.parse(request.getPeerURLsList());
         // etcd takes only the second, and so refuses a member that is removed and added again within one.
         long id = ClusterIds.memberId(urls.texts(), clock.instant().toString());
-        // The peer URLs identify the new member in the answer: behind a LeaderLink, the leader chooses the ID.
         change(new ClusterChange.Add(id, urls, request.getIsLearner()), out,
                 members -> MemberAddResponse.newBuilder().setHeader(header())
                         .addAllMembers(members)
                         .setMember(members.stream()
-                                .filter(one -> one.getPeerURLsList().equals(urls.texts()))
+                                .filter(one -> one.getID() == id)
                                 .findAny().orElse(Member.getDefaultInstance()))
                         .build());
     }

@@ -1,28 +1,19 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.grpc;
 
-import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import java.io.InputStream;
-import java.lang.reflect.Method;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -53,57 +44,13 @@ public final class GatedRegistry extends HandlerRegistry {
     /** Written once by the starting thread; read by the Netty loops. */
     private volatile Map<String, ServerMethodDefinition<?, ?>> methods = Map.of();
 
-    /** A closed registry. */
-    public GatedRegistry() {}
-
-    /**
-     * Serves {@code services} from now on.
-     *
-     * @param guards the interceptors for each call; the last one comes first
-     * @deprecated call {@link #openGuarded}; only a {@link LeaderLink} needs the mark that this method adds to forwarded calls
-     */
-    @Deprecated
-    public void open(List<BindableService> services, List<ServerInterceptor> guards) {
-        openGuarded(services, service -> ServerInterceptors
-                .intercept(ServerInterceptors.intercept(service, guards), new Forwarded()));
-    }
-
-    /** Serves {@code services} from now on, each as {@code guard} returns it. They must not use a {@link LeaderLink}. */
-    public void openGuarded(List<BindableService> services,
-            UnaryOperator<ServerServiceDefinition> guard) {
-        List<ServerMethodDefinition<?, ?>> served = new ArrayList<>();
-        List<ServerServiceDefinition> definitions = new ArrayList<>();
-        for (BindableService service : services) {
-            Set<String> written = Arrays.stream(service.getClass().getDeclaredMethods())
-                    .map(Method::getName).collect(Collectors.toSet());
-            ServerServiceDefinition bound = guard.apply(service.bindService());
-            definitions.add(bound);
-            for (ServerMethodDefinition<?, ?> method : bound.getMethods()) {
-                String name = String.valueOf(method.getMethodDescriptor().getBareMethodName());
-                // For methods that the service does not declare, the generated base class would answer.
-                if (written.contains(name.substring(0, 1).toLowerCase(Locale.ROOT)
-                        + name.substring(1))) {
-                    served.add(method);
-                }
-            }
-        }
-        publish(definitions, served);
-    }
-
     /** Serves all methods of {@code definitions} from now on. */
-    public void openBound(List<ServerServiceDefinition> definitions) {
-        List<ServerMethodDefinition<?, ?>> served = new ArrayList<>();
-        definitions.forEach(service -> served.addAll(service.getMethods()));
-        publish(definitions, served);
-    }
-
-    private void publish(List<ServerServiceDefinition> definitions,
-            List<ServerMethodDefinition<?, ?>> served) {
-        Map<String, ServerMethodDefinition<?, ?>> all = new HashMap<>();
-        served.forEach(method -> all.put(method.getMethodDescriptor().getFullMethodName(),
-                DeepMarshaller.served(method)));
+    public void open(List<ServerServiceDefinition> definitions) {
         services = List.copyOf(definitions);
-        methods = Map.copyOf(all);
+        methods = definitions.stream().flatMap(service -> service.getMethods().stream())
+                .collect(Collectors.toUnmodifiableMap(
+                        method -> method.getMethodDescriptor().getFullMethodName(),
+                        DeepMarshaller::served));
         isOpen = true;
         List.copyOf(waiting).forEach(this::run);
     }

@@ -16,7 +16,7 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.apply.TxnReader;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.kv.KvCheck;
 import io.jangada.server.services.internal.kv.KvReads;
@@ -24,7 +24,6 @@ import io.jangada.server.services.internal.kv.KvWrites;
 import io.jangada.server.services.internal.kv.RangeStream;
 import io.jangada.server.services.internal.turns.ScheduledCall;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.List;
 
 /** The KV service. It checks each request, and passes it on as a read or as a write. */
 public final class KvService extends KVGrpc.KVImplBase {
@@ -34,21 +33,8 @@ public final class KvService extends KVGrpc.KVImplBase {
     private final KvReads reads;
     private final KvWrites writes;
 
-    /**
-     * Serves {@code member}.
-     *
-     * @param ranges sends the answers that are too large for memory
-     * @param access checks the permissions of each client
-     * @deprecated use the constructor that takes the loops
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public KvService(LocalMember member, Quota quota, LongRanges ranges, AccessGuard access) {
-        this(member, quota, ranges, access, List.of());
-    }
-
     /** Serves {@code member}. After a wait, a call continues on the loop that received it, if that loop is among {@code loops}. */
-    public KvService(LocalMember member, Quota quota, LongRanges ranges, AccessGuard access,
+    public KvService(LocalMember member, Quota quota, LongRanges ranges, AccessControl access,
             Iterable<EventExecutor> loops) {
         this.loops = loops;
         this.member = member;

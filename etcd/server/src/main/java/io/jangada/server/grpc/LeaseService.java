@@ -22,7 +22,6 @@ import io.jangada.server.error.EtcdError;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderQuestion;
-import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.Unary;
 import io.jangada.server.services.internal.leases.LeaseRead;
@@ -66,19 +65,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         long millis = 3L * member.config().electionTicks() / 2
                 * member.config().heartbeatIntervalMillis();
         this.ttlSecondsMin = (millis + 999) / 1_000;
-    }
-
-    /**
-     * Serves {@code member}, and asks about the remaining time at the leader's client port.
-     *
-     * @param keeper knows the remaining time while this member leads
-     * @deprecated use the constructor that takes {@link LeaderCalls}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public LeaseService(LocalMember member, LeaseKeeper keeper, Quota quota,
-            RandomGenerator random, LeaderLink link) {
-        this(member, quota, random, link.calls(keeper));
     }
 
     @Override

@@ -2,11 +2,7 @@
 package io.jangada.server.grpc;
 
 import com.google.protobuf.Message;
-import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.call.internal.AnswerStream;
-import io.jangada.server.call.internal.compat.Placeholders;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.kv.LongRead;
 import io.jangada.server.services.internal.kv.PartedAnswer;
 import io.jangada.server.services.internal.turns.ResponseMemory;
@@ -20,30 +16,14 @@ import java.util.concurrent.TimeUnit;
 public final class LongRanges implements AutoCloseable {
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final AnswerStream.Source streams;
     private final Set<PartedAnswer<?>> open = new LinkedHashSet<>();
     private boolean isClosed;
-
-    /** Long ranges for calls that come through a member's client port. */
-    public LongRanges() {
-        this.streams = AnswerStream::ofTransport;
-    }
-
-    /**
-     * Long ranges of {@code member}. Behind gRPC's own server, they go through {@code answers}.
-     *
-     * @deprecated use {@link #LongRanges()}
-     */
-    @Deprecated
-    public LongRanges(LocalMember member, LongAnswers answers) {
-        this.streams = new Placeholders(answers);
-    }
 
     /** See {@link PartedAnswer.Sender}. */
     <T extends Message> void send(ScheduledCall<T> call, LongRead read, ResponseMemory memory,
             T empty) {
         PartedAnswer<T> answer = new PartedAnswer<>(this::ended, call, read, memory,
-                streams.of(call.context(), call.out(), empty));
+                empty);
         if (maybeAdd(answer)) {
             answer.begin();
         } else {

@@ -75,18 +75,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
      * Serves {@code member}.
      *
      * @param snapshots sends the whole state as a file
-     * @deprecated use the constructor that takes the hashes
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public MaintenanceService(LocalMember member, SnapshotStreams snapshots) {
-        this(member, snapshots, revision -> Optional.empty());
-    }
-
-    /**
-     * Serves {@code member}.
-     *
-     * @param snapshots sends the whole state as a file
      * @param hashes the hash that HashKV gave before the history was compacted at a revision
      */
     public MaintenanceService(LocalMember member, SnapshotStreams snapshots,

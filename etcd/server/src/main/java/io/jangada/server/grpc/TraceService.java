@@ -7,13 +7,13 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.StreamObserver;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.call.internal.Handler;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.trace.Trace;
-import io.jangada.server.trace.Traces;
 import io.jangada.server.trace.internal.KeptTrace;
+import io.jangada.server.trace.internal.TraceStore;
 import java.util.List;
 
 /**
@@ -23,7 +23,7 @@ import java.util.List;
  * @param traces of the member
  * @param access knows who may see all
  */
-public record TraceService(Traces traces, AccessGuard access) implements BindableService {
+public record TraceService(TraceStore traces, AccessControl access) implements BindableService {
     private static final String NAME = "jangada.Traces";
 
     /** Takes {@code slow} or {@code recent}, and answers with an array of objects that have the fields of {@link Trace}, and {@code error} if the request failed. */
@@ -44,8 +44,8 @@ public record TraceService(Traces traces, AccessGuard access) implements Bindabl
         Caller caller = RequestContext.of(out).permit().caller();
         boolean seesAll = access.refusal(caller, kind).isEmpty();
         List<KeptTrace> all = kind.getValue().equals("recent")
-                ? traces.store().recent()
-                : traces.store().slow();
+                ? traces.recent()
+                : traces.slow();
         out.onNext(
                 StringValue.of(KeptTrace.json(all, user -> seesAll || user.equals(caller.user()))));
         out.onCompleted();

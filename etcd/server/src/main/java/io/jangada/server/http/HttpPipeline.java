@@ -38,14 +38,8 @@ public final class HttpPipeline {
         this.stallTimeout = stallTimeout;
     }
 
-    /**
-     * Adds the handlers for an HTTP/1.1 connection after {@code context}. First it removes the handlers that are already there: one of
-     * gRPC's holds writes back until an HTTP/2 connection is complete. The connection's loop calls it.
-     */
+    /** Adds the handlers for an HTTP/1.1 connection after {@code context}, which is the last handler. The connection's loop calls it. */
     void addAfter(ChannelHandlerContext context) {
-        while (!context.handler().equals(context.pipeline().last())) {
-            context.pipeline().removeLast();
-        }
         // Netty's HttpServerCodec would close the connection of a client that sends many requests ahead.
         var decoder = new HttpRequestDecoder(new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEADER_BYTES_MAX).setMaxHeaderSize(HEADER_BYTES_MAX));

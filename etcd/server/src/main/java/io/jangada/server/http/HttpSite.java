@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Everything that a member serves over HTTP: health, version, metrics, and the JSON API. Thread-safe. */
@@ -45,66 +44,17 @@ public final class HttpSite implements AutoCloseable {
     private final ReportEndpoint findings = new ReportEndpoint();
     private final ReportEndpoint view = new ReportEndpoint();
 
-    /**
-     * The site of one member.
-     *
-     * @param member empty while the member starts
-     * @param metrics in Prometheus' text format
-     * @param services called by the JSON API; this site closes it
-     * @deprecated use the constructor that takes {@link ServerOptions}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public HttpSite(ServerConfig config, Supplier<Optional<LocalMember>> member,
-            Supplier<byte[]> metrics, LocalChannel services) {
-        this(config, member, metrics, services, isHealthy -> {});
-    }
-
-    /**
-     * The site of one member.
-     *
-     * @param health gets the result of each answer to {@code /health}: true for healthy
-     * @deprecated use the constructor that takes {@link ServerOptions}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public HttpSite(ServerConfig config, Supplier<Optional<LocalMember>> member,
-            Supplier<byte[]> metrics, LocalChannel services, Consumer<Boolean> health) {
-        this(config, member, metrics, services, health, Optional.empty());
-    }
-
-    /**
-     * The site of one member, with an optional console.
-     *
-     * @deprecated use the constructor that takes {@link ServerOptions}
-     */
-    @Deprecated
-    public HttpSite(ServerConfig config, Supplier<Optional<LocalMember>> member,
-            Supplier<byte[]> metrics, LocalChannel services, Consumer<Boolean> health,
-            Optional<Console> console) {
-        this(config, ServerOptions.DEFAULT, member,
-                probes(member, metrics, health, (probe, check, passed) -> {}), services, console);
-    }
-
     /** The site of one member, with its {@code options}. It shows {@code metrics}, and counts the probes there. */
     public HttpSite(ServerConfig config, ServerOptions options,
             Supplier<Optional<LocalMember>> member, ServerMetrics metrics, LocalChannel services,
             Optional<Console> console) {
-        this(config, options, member,
-                probes(member, metrics::text, metrics::healthTold, metrics::checked), services,
-                console);
-    }
-
-    private HttpSite(ServerConfig config, ServerOptions options,
-            Supplier<Optional<LocalMember>> member, Map<String, HttpEndpoint> probes,
-            LocalChannel services, Optional<Console> console) {
         int messageBytesMax = config.maxRequestBytes() + FRAME_BYTES;
         // In JSON, bytes are encoded as Base64, which is longer by a third.
         int bodyBytesMax = (int) Math.min(Integer.MAX_VALUE, messageBytesMax * 4L / 3);
         this.services = services;
         HttpAccess access = new HttpAccess(config.http());
         Duration stallTimeout = config.limits().stallTimeout();
-        Map<String, HttpEndpoint> all = new TreeMap<>(probes);
+        Map<String, HttpEndpoint> all = probes(member, metrics);
         all.put(MemberView.PATH, view::respond);
         this.metricsOnly = new HttpPipeline(access, HttpRoutes.of(new TreeMap<>(all)), FRAME_BYTES,
                 stallTimeout);
@@ -125,14 +75,14 @@ public final class HttpSite implements AutoCloseable {
     }
 
     private static Map<String, HttpEndpoint> probes(Supplier<Optional<LocalMember>> member,
-            Supplier<byte[]> metrics, Consumer<Boolean> health, ChecksEndpoint.Results results) {
+            ServerMetrics metrics) {
         Map<String, HttpEndpoint> probes = new TreeMap<>();
-        probes.put("/health", new HealthEndpoint(member, health));
-        probes.put("/metrics", new MetricsEndpoint(metrics));
+        probes.put("/health", new HealthEndpoint(member, metrics::healthTold));
+        probes.put("/metrics", new MetricsEndpoint(metrics::text));
         probes.putAll(new ChecksEndpoint("livez", member, List.of(MemberCheck.SERIALIZABLE_READ),
-                results).paths());
+                metrics::checked).paths());
         probes.putAll(
-                new ChecksEndpoint("readyz", member, List.of(MemberCheck.values()), results)
+                new ChecksEndpoint("readyz", member, List.of(MemberCheck.values()), metrics::checked)
                         .paths());
         return probes;
     }

@@ -6,8 +6,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.jangada.server.grpc.GatedRegistry;
-import io.jangada.server.grpc.ResponseBudget;
-import io.jangada.server.metrics.ServerMetrics;
 import io.jangada.server.transport.internal.calls.LocalCall;
 import io.jangada.server.transport.internal.calls.Services;
 import io.jangada.server.transport.internal.exchange.HttpAccess;
@@ -31,29 +29,6 @@ public final class LocalChannel implements AutoCloseable {
     public LocalChannel(GatedRegistry services, ServerStreamTracer.Factory tracers) {
         this.registry = services;
         this.services = new Services(services, tracers);
-    }
-
-    /**
-     * A channel to {@code services}.
-     *
-     * @deprecated the channel needs no budget: a call lasts until its long answer is sent, so the budget's interceptor counts that answer
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public LocalChannel(GatedRegistry services, ServerStreamTracer.Factory tracers,
-            ResponseBudget budget) {
-        this(services, tracers);
-    }
-
-    /**
-     * A channel to {@code services}, whose calls and bytes count in {@code metrics}.
-     *
-     * @deprecated the channel needs no budget
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public LocalChannel(GatedRegistry services, ServerMetrics metrics, ResponseBudget budget) {
-        this(services, metrics.grpc());
     }
 
     /** The JSON API, with its calls on this channel. */

@@ -95,7 +95,7 @@ public final class WarmUp {
 
     private static Http2Server server() {
         GatedRegistry registry = new GatedRegistry();
-        registry.openGuarded(List.of(new Puts()), service -> service);
+        registry.open(List.of(new Puts().bindService()));
         var services = new Services(registry, Services.UNTRACED);
         Duration never = Duration.ZERO;
         return new Http2Server(1, BYTES_MAX, 0, never,

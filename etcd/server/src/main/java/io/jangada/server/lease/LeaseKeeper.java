@@ -50,18 +50,6 @@ public final class LeaseKeeper {
     private boolean isStandby;
 
     /**
-     * A keeper on {@code loop}, without leases. It stores no checkpoints.
-     *
-     * @param time the clock for the deadlines
-     * @deprecated use the constructor that takes the interval of checkpoints
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public LeaseKeeper(EventLoop loop, Clock time) {
-        this(loop, time, Duration.ZERO);
-    }
-
-    /**
      * A keeper that stores the remaining time of each lease that nobody has renewed for {@code checkpointInterval}. With 0 it stores none,
      * but still follows the checkpoints of earlier leaders.
      *

@@ -195,18 +195,6 @@ public final class LocalMember {
     }
 
     /**
-     * Proposes {@code request} for the {@linkplain Caller#current caller} that this thread serves. Without a leader it waits, up to the
-     * request timeout.
-     *
-     * @deprecated name the caller
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public void propose(InternalRaftRequest request, Answer answer) {
-        propose(Caller.current(), request, answer);
-    }
-
-    /**
      * Proposes {@code request} for {@code caller}: the caller of an earlier request, or {@link Caller#MEMBER}. Refuses it if it is too large,
      * or if too many proposals have no result yet.
      */

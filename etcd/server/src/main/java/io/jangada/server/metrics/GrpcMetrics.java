@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class GrpcMetrics extends ServerStreamTracer.Factory {
     private static final String UNKNOWN = "unknown";
     private static final double NANOS_PER_SECOND = 1e9;
-    /** How gRPC's own server describes a call whose client has disconnected. A member's ports report CANCELLED themselves. */
-    private static final String DISCONNECTED = "connection terminated for unknown reason";
 
     private final Counter started;
     private final Counter handled;
@@ -103,16 +101,6 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
     /** The number of calls of Range. */
     long ranges() {
         return (long) method(KVGrpc.getRangeMethod()).starts.get();
-    }
-
-    /** See {@link ServerMetrics#received}. */
-    void received(long bytes) {
-        receivedBytes.inc(bytes);
-    }
-
-    /** See {@link ServerMetrics#sent}. */
-    void sent(long bytes) {
-        sentBytes.inc(bytes);
     }
 
     private Method method(MethodDescriptor<?, ?> descriptor) {
@@ -238,9 +226,7 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
         public void streamClosed(Status status) {
             Method of = method;
             if (of != null) {
-                of.ended(DISCONNECTED.equals(status.getDescription())
-                        ? Status.Code.CANCELLED
-                        : status.getCode(), System.nanoTime() - startedNanos);
+                of.ended(status.getCode(), System.nanoTime() - startedNanos);
             }
         }
 

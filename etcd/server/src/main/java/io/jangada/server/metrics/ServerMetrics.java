@@ -111,39 +111,9 @@ public final class ServerMetrics {
         return grpc;
     }
 
-    /**
-     * Counts {@code bytes} that came from a client, but that gRPC did not count.
-     *
-     * @deprecated a member's ports report all bytes to {@link #grpc()}
-     */
-    @Deprecated
-    public void received(long bytes) {
-        grpc.received(bytes);
-    }
-
-    /**
-     * Counts {@code bytes} that were sent to a client, but that gRPC did not count.
-     *
-     * @deprecated a member's ports report all bytes to {@link #grpc()}
-     */
-    @Deprecated
-    public void sent(long bytes) {
-        grpc.sent(bytes);
-    }
-
     /** The metrics of the store. */
     public StoreMetrics store() {
         return store;
-    }
-
-    /**
-     * A batch took too long to apply.
-     *
-     * @deprecated call {@link MachineTimes#slow} of {@link #machine()}
-     */
-    @Deprecated
-    public void slowApply() {
-        slowApplies.inc();
     }
 
     /** Measures how long requests take to be applied. */

@@ -112,16 +112,6 @@ public final class StoreMetrics {
         }
     }
 
-    /**
-     * A lease was granted.
-     *
-     * @deprecated call {@link #leaseGranted(long)}
-     */
-    @Deprecated
-    public void leaseGranted() {
-        leasesGranted.inc();
-    }
-
     /** A lease with this TTL was granted. */
     public void leaseGranted(long ttlSeconds) {
         leasesGranted.inc();

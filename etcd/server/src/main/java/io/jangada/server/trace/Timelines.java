@@ -2,7 +2,6 @@
 package io.jangada.server.trace;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
@@ -12,6 +11,7 @@ import io.jangada.server.internal.protocol.PeerSteps;
 import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.trace.internal.KeptTrace;
 import io.jangada.server.trace.internal.Step;
+import io.jangada.server.trace.internal.TraceStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -48,7 +48,7 @@ public final class Timelines {
         CompletableFuture<AskResult> ask(long member, Bytes question, Duration patience);
     }
 
-    private final Traces traces;
+    private final TraceStore traces;
     private final RaftNode<?> node;
     private final Peers peers;
     private final LongFunction<String> names;
@@ -67,7 +67,7 @@ public final class Timelines {
      * @param loop runs the work
      * @param random creates the timelines' IDs; thread-safe
      */
-    public Timelines(Traces traces, RaftNode<?> node, Peers peers, LongFunction<String> names,
+    public Timelines(TraceStore traces, RaftNode<?> node, Peers peers, LongFunction<String> names,
             EventLoop loop, Clock clock, RandomGenerator random) {
         this.traces = traces;
         this.node = node;
@@ -85,7 +85,7 @@ public final class Timelines {
         long next = nextSlowNanos.get();
         long now = clock.nanos();
         if (now - next >= 0 && nextSlowNanos.compareAndSet(next, now + SLOW_PAUSE_NANOS)) {
-            loop.schedule(() -> make(call, known -> traces.store()
+            loop.schedule(() -> make(call, known -> traces
                     .addSlow(kept(call, trace(call, known),
                             CompletableFuture.completedFuture(known)))),
                     LATE_STEPS_NANOS);
@@ -96,14 +96,14 @@ public final class Timelines {
     public void wanted(Finished call, Consumer<Trace> then) {
         loop.schedule(() -> make(call, known -> {
             Trace trace = trace(call, known);
-            traces.store().addAsked(kept(call, trace, withFollowers(call, known)));
+            traces.addAsked(kept(call, trace, withFollowers(call, known)));
             then.accept(trace);
         }), LATE_STEPS_NANOS);
     }
 
     /** Whether a call of {@code method}, such as {@code etcdserverpb.KV/Put}, is the write that the console waits for. Only one call is. */
     public boolean claimNextWrite(String method) {
-        return traces.store().claimNextWrite(method, nanos);
+        return traces.claimNextWrite(method, nanos);
     }
 
     /**
@@ -120,23 +120,6 @@ public final class Timelines {
             sampled.release();
             then.accept(trace(call, known));
         }), LATE_STEPS_NANOS);
-    }
-
-    /**
-     * Answers other members that ask this one for its steps. {@code others} answers all other questions.
-     *
-     * @deprecated the server answers these questions without this method
-     */
-    @Deprecated
-    public Answerer answerer(Answerer others) {
-        return (from, question, reply) -> {
-            if (ServerQuestion.decode(question)
-                    .orElse(null) instanceof ServerQuestion.TraceSteps asked) {
-                reply.accept(new PeerSteps(node, clock).answer(from, asked));
-            } else {
-                others.answer(from, question, reply);
-            }
-        };
     }
 
     /** The steps of this member and of the leader, which may be the same, by this member's clock. */

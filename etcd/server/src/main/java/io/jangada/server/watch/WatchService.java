@@ -8,8 +8,7 @@ import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.member.LocalMember;
 
@@ -18,7 +17,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     private final LocalMember member;
     private final WatchHub hub;
     private final EventLoop loop;
-    private final AccessGuard access;
+    private final AccessControl access;
     private final WatchStreams streams = new WatchStreams();
     private final EventMessages messages = new EventMessages();
 
@@ -29,24 +28,12 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
      * @param loop the loop of {@code hub}
      * @param access checks the permissions of each client
      */
-    public WatchService(LocalMember member, WatchHub hub, EventLoop loop, AccessGuard access) {
+    public WatchService(LocalMember member, WatchHub hub, EventLoop loop, AccessControl access) {
         this.member = member;
         this.hub = hub;
         this.loop = loop;
         this.access = access;
         notifyLater();
-    }
-
-    /**
-     * Serves {@code member}, and ignores {@code answers}.
-     *
-     * @deprecated use the constructor without {@code answers}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public WatchService(LocalMember member, WatchHub hub, EventLoop loop, AccessGuard access,
-            LongAnswers answers) {
-        this(member, hub, loop, access);
     }
 
     /*

@@ -17,7 +17,7 @@ import io.jangada.mvcc.WatchBatch;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.mvcc.WatchListener;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.call.internal.Permit;
@@ -60,7 +60,7 @@ final class WatchStream {
     private final WatchHub hub;
     private final EventLoop loop;
     private final ServerCallStreamObserver<WatchResponse> out;
-    private final AccessGuard access;
+    private final AccessControl access;
     private final WatchStreams all;
     private final EventMessages messages;
     private final Ticket ticket;
@@ -75,7 +75,7 @@ final class WatchStream {
     private boolean closed;
 
     WatchStream(LocalMember member, WatchHub hub, EventLoop loop,
-            ServerCallStreamObserver<WatchResponse> out, AccessGuard access,
+            ServerCallStreamObserver<WatchResponse> out, AccessControl access,
             WatchStreams all, EventMessages messages, Ticket ticket) {
         this.messages = messages;
         this.ticket = ticket;

@@ -14,6 +14,7 @@ import io.jangada.api.etcd.AuthUserGetRequest;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.mvcc.KeyRange;
+import io.jangada.server.admission.internal.FakeCall;
 import io.jangada.server.auth.Need.Mode;
 import io.jangada.server.auth.Places.Place;
 import io.jangada.server.auth.Places.Shape;
@@ -78,28 +79,27 @@ final class AccessMatrixTest {
         NONE, GARBAGE, EXPIRED, WRONG_ROLE, RIGHT_ROLE, ROOT, CERTIFICATE, CERTIFICATE_OF_NOBODY
     }
 
-    private final GuardFixture fixture = new GuardFixture();
+    private final AccessFixture fixture = new AccessFixture();
     private static final Map<String, Boolean> SPECIFIED = new HashMap<>();
 
     @AfterEach
     void close() {
         fixture.close();
-        assertThat(FakeCall.contextIsClean()).isTrue();
     }
 
     private Metadata headers(Principal principal) {
         fixture.commonName = Optional.empty();
         return switch (principal) {
             case NONE -> new Metadata();
-            case GARBAGE -> GuardFixture.headers("made-up.1");
+            case GARBAGE -> AccessFixture.headers("made-up.1");
             case EXPIRED -> {
                 String token = fixture.token("root");
-                fixture.nowNanos += GuardFixture.TTL.toNanos();
-                yield GuardFixture.headers(token);
+                fixture.nowNanos += AccessFixture.TTL.toNanos();
+                yield AccessFixture.headers(token);
             }
-            case WRONG_ROLE -> GuardFixture.headers(fixture.token("o"));
-            case RIGHT_ROLE -> GuardFixture.headers(fixture.token("u"));
-            case ROOT -> GuardFixture.headers(fixture.token("root"));
+            case WRONG_ROLE -> AccessFixture.headers(fixture.token("o"));
+            case RIGHT_ROLE -> AccessFixture.headers(fixture.token("u"));
+            case ROOT -> AccessFixture.headers(fixture.token("root"));
             case CERTIFICATE -> {
                 fixture.commonName = Optional.of("u");
                 yield new Metadata();

@@ -20,10 +20,8 @@ class CredentialTest {
     }
 
     @Test
-    void certificateOfAGatewayOrMemberDoesNotIdentifyTheCaller() {
+    void certificateOfAGatewayDoesNotIdentifyTheCaller() {
         assertThat(Credential.of(with("grpcgateway-accept", "*/*"), NAME))
-                .isEqualTo(new Credential.None());
-        assertThat(Credential.of(with("jangada-forwarded", "true"), NAME))
                 .isEqualTo(new Credential.None());
     }
 

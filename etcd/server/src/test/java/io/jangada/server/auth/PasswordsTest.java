@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the hashing of passwords at the lowest cost, and the limits on checks, in virtual time. */
-@SuppressWarnings("deprecation") // The short overloads are released: they have to keep working.
 final class PasswordsTest {
     private static final String HERE = "192.0.2.1";
     private static final String THERE = "192.0.2.2";
@@ -65,7 +64,7 @@ final class PasswordsTest {
     void hashingRunsOnItsOwnThreads() throws Exception {
         CompletableFuture<String> thread = new CompletableFuture<>();
         assertThat(passwords.hash("x",
-                ignored -> thread.complete(Thread.currentThread().getName()))).isTrue();
+                ignored -> thread.complete(Thread.currentThread().getName()), () -> {})).isTrue();
         assertThat(thread.get()).startsWith("bcrypt-");
     }
 
@@ -91,15 +90,15 @@ final class PasswordsTest {
             assertThat(check("guess", hash)).isFalse();
         }
         ByteString stored = ByteString.copyFromUtf8(hash);
-        assertThat(passwords.check("u", HERE, "secret", stored, ignored -> {})).isFalse();
-        assertThat(passwords.check("other", HERE, "secret", stored, ignored -> {})).isTrue();
-        assertThat(passwords.check("u", THERE, "secret", stored, ignored -> {})).isTrue();
+        assertThat(passwords.check("u", HERE, "secret", stored, ignored -> {}, () -> {})).isFalse();
+        assertThat(passwords.check("other", HERE, "secret", stored, ignored -> {}, () -> {})).isTrue();
+        assertThat(passwords.check("u", THERE, "secret", stored, ignored -> {}, () -> {})).isTrue();
         nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(1) / Passwords.CHECKS_PER_SECOND);
         assertThat(check("secret", hash)).isTrue();
         assertThat(check("secret", hash)).as("a correct password is not counted as a guess")
                 .isTrue();
         assertThat(check("guess", hash)).isFalse();
-        assertThat(passwords.check("u", HERE, "secret", stored, ignored -> {})).isFalse();
+        assertThat(passwords.check("u", HERE, "secret", stored, ignored -> {}, () -> {})).isFalse();
     }
 
     /** All clients log in again after a member has stopped. At this cost, checking them one after the other would take two minutes. */
@@ -108,14 +107,14 @@ final class PasswordsTest {
     void manyClientsOfOneUserLogInAtOnce() throws Exception {
         CompletableFuture<String> hash = new CompletableFuture<>();
         try (Passwords costly = new Passwords(13, nowNanos::get)) {
-            assertThat(costly.hash("secret", hash::complete)).isTrue();
+            assertThat(costly.hash("secret", hash::complete, () -> {})).isTrue();
             ByteString stored = ByteString.copyFromUtf8(hash.get());
             Semaphore right = new Semaphore(0);
             for (int i = 0; i < Passwords.CHECKS_AT_ONCE; i++) {
                 assertThat(costly.check("u", HERE, "secret", stored, isRight -> {
                     assertThat(isRight).isTrue();
                     right.release();
-                })).isTrue();
+                }, () -> {})).isTrue();
             }
             assertThat(right.tryAcquire(Passwords.CHECKS_AT_ONCE, 60, TimeUnit.SECONDS)).isTrue();
         }
@@ -138,11 +137,11 @@ final class PasswordsTest {
             go.join();
             answered.release();
         };
-        while (passwords.hash("x", answer)) {
+        while (passwords.hash("x", answer, () -> {})) {
             waiting++;
         }
         for (int i = 0; i < Passwords.CHECKS_AT_ONCE; i++) {
-            assertThat(passwords.check("u", HERE, "guess", ByteString.EMPTY, ignored -> {}))
+            assertThat(passwords.check("u", HERE, "guess", ByteString.EMPTY, ignored -> {}, () -> {}))
                     .isFalse();
         }
         go.complete(null);
@@ -155,25 +154,25 @@ final class PasswordsTest {
         CompletableFuture<Void> go = new CompletableFuture<>();
         int taken = 0;
         while (taken < 2 * Passwords.WAITING_OF_ONE_MAX && passwords.check("u" + taken, HERE,
-                "guess", ByteString.EMPTY, ignored -> go.join())) {
+                "guess", ByteString.EMPTY, ignored -> go.join(), () -> {})) {
             taken++;
         }
         assertThat(taken).isBetween(Passwords.WAITING_OF_ONE_MAX,
                 2 * Passwords.WAITING_OF_ONE_MAX - 1);
-        assertThat(passwords.check("u", THERE, "guess", ByteString.EMPTY, ignored -> {})).isTrue();
+        assertThat(passwords.check("u", THERE, "guess", ByteString.EMPTY, ignored -> {}, () -> {})).isTrue();
         go.complete(null);
     }
 
     private String hash(String password) throws Exception {
         CompletableFuture<String> hash = new CompletableFuture<>();
-        assertThat(passwords.hash(password, hash::complete)).isTrue();
+        assertThat(passwords.hash(password, hash::complete, () -> {})).isTrue();
         return hash.get();
     }
 
     private boolean check(String password, String hash) throws Exception {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         assertThat(passwords.check("u", HERE, password, ByteString.copyFromUtf8(hash),
-                answer::complete)).isTrue();
+                answer::complete, () -> {})).isTrue();
         return answer.get();
     }
 }

@@ -28,7 +28,7 @@ import io.jangada.server.StreamClient;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.call.internal.RequestContext;
@@ -43,7 +43,6 @@ import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -69,8 +68,8 @@ class QueuesTest {
                 new Applier(store, List.of(), new ApplyObserver() {}, auth));
         SimpleTokens tokens = new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0,
                 new SplittableRandom(1));
-        AccessGuard access = new AccessGuard(auth, store, tokens,
-                (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty());
+        AccessControl access = new AccessControl(auth, store, tokens,
+                (caughtUp, failed) -> caughtUp.run());
         ranges = new LongRanges();
         Quota quota = new Quota(member);
         LeaderDesk desk = new LeaderDesk(member,

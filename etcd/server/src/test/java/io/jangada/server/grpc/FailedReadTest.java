@@ -17,7 +17,7 @@ import io.jangada.raftnode.AskResult;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.cluster.ClusterChanges;
@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,10 +55,10 @@ class FailedReadTest {
     private KvService kv() {
         return new KvService(member, new Quota(member),
                 new LongRanges(),
-                new AccessGuard(auth, store,
+                new AccessControl(auth, store,
                         new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0,
                                 new SplittableRandom(1)),
-                        (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty()),
+                        (caughtUp, failed) -> caughtUp.run()),
                 List.of());
     }
 

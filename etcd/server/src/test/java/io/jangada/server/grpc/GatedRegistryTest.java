@@ -7,42 +7,45 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
 import io.jangada.api.etcd.RangeRequest;
-import io.jangada.api.etcd.RangeResponse;
-import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.call.internal.RequestContext;
-import io.jangada.server.call.internal.compat.Placeholders;
-import io.jangada.server.http.ClientPortNegotiator;
+import io.jangada.network.tcp.NettyLoops;
+import io.jangada.server.OneMember;
 import io.jangada.server.http.ConnectionLimit;
+import io.jangada.server.http.GrpcPort;
+import io.jangada.server.http.HttpListener;
+import io.jangada.server.transport.internal.calls.Services;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients that connect before the member is ready. */
-@SuppressWarnings("deprecation") // The use in gRPC's own server is deprecated, but released: it has to keep working.
 class GatedRegistryTest {
     /** An empty HTTP/2 SETTINGS frame. */
     private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
@@ -50,32 +53,40 @@ class GatedRegistryTest {
 
     private final GatedRegistry registry = new GatedRegistry();
     private final List<String> puts = new ArrayList<>();
-    private final LongAnswers answers = new LongAnswers(new SecureRandom(), bytes -> {});
-    private Server server;
+    private final EventLoopGroup loops = NettyLoops.create(1, new DefaultThreadFactory("interop"));
+    private HttpListener port;
     private ManagedChannel channel;
 
     @BeforeEach
-    void listen() throws IOException {
-        server = NettyServerBuilder
-                .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .protocolNegotiator(ClientPortNegotiator.grpc(new ConnectionLimit(10), 10,
-                        Duration.ZERO, answers, registry))
-                .directExecutor().fallbackHandlerRegistry(registry).build().start();
+    void listen(@TempDir Path folder) throws Exception {
+        port = new GrpcPort(OneMember.config(folder).build(), new ConnectionLimit(10),
+                registry, Services.UNTRACED, null, UnaryOperator.identity())
+                .listen(loops,
+                        NettyLoops.usesEpoll()
+                                ? EpollServerSocketChannel.class
+                                : NioServerSocketChannel.class,
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         channel = NettyChannelBuilder.forAddress(address()).usePlaintext().build();
     }
 
-    private InetSocketAddress address() {
-        return new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort());
+    private SocketAddress address() {
+        return port.address();
     }
 
     @AfterEach
     void close() {
         channel.shutdownNow();
-        server.shutdownNow();
+        port.close();
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
     private void open() {
-        registry.open(List.of(new Puts()), List.of());
+        registry.open(List.of(ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
+                .addMethod(KVGrpc.getPutMethod(), ServerCalls.asyncUnaryCall((request, out) -> {
+                    puts.add(request.getKey().toStringUtf8());
+                    out.onNext(PutResponse.getDefaultInstance());
+                    out.onCompleted();
+                })).build()));
     }
 
     private ListenableFuture<PutResponse> put(String key) {
@@ -134,40 +145,5 @@ class GatedRegistryTest {
                 .satisfies(cause -> assertThat(Status.fromThrowable(cause).getCode())
                         .isEqualTo(Status.Code.UNIMPLEMENTED))
                 .hasMessageContaining("etcdserverpb.KV/Range");
-    }
-
-    /** No member runs this use of the released classes. */
-    @Test
-    void longAnswerArrivesThroughGrpcsOwnServer() {
-        RangeResponse whole = RangeResponse.newBuilder().setCount(7).build();
-        registry.open(List.of(new KVGrpc.KVImplBase() {
-            @Override
-            public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
-                new Placeholders(answers)
-                        .of(RequestContext.of(out), out, RangeResponse.getDefaultInstance())
-                        .complete(new LongAnswer() {
-                            @Override
-                            public int bytes() {
-                                return whole.getSerializedSize();
-                            }
-
-                            @Override
-                            public void next(Consumer<ByteString> part) {
-                                part.accept(whole.toByteString());
-                            }
-                        });
-            }
-        }), List.of());
-        assertThat(KVGrpc.newBlockingStub(channel).range(RangeRequest.getDefaultInstance()))
-                .isEqualTo(whole);
-    }
-
-    private final class Puts extends KVGrpc.KVImplBase {
-        @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> out) {
-            puts.add(request.getKey().toStringUtf8());
-            out.onNext(PutResponse.getDefaultInstance());
-            out.onCompleted();
-        }
     }
 }

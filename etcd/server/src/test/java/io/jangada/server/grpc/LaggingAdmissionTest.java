@@ -13,14 +13,13 @@ import io.jangada.server.StreamClient;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.OneVoter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,10 +53,10 @@ class LaggingAdmissionTest {
                 one.member.loop(), one.virtual.loops().clock(), Runnable::run);
         return new KvService(member, new Quota(member),
                 new LongRanges(),
-                new AccessGuard(new AuthStore(), one.store,
+                new AccessControl(new AuthStore(), one.store,
                         new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0,
                                 new SplittableRandom(1)),
-                        member::readIndex, call -> Optional.empty()),
+                        member::readIndex),
                 List.of());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.KVGrpc;
@@ -19,6 +20,7 @@ import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.auth.AuthStore;
+import io.jangada.server.call.internal.Handler;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.HttpConfig;
@@ -73,7 +75,7 @@ class GatewayTest {
 
     private final Scheduler scheduler = new Scheduler(
             new Capacities(new Sizes(192 << 20, 64 << 20, 2),
-                    new ClientLimits(100, 100, 16 << 20, STALL, 0, 0, Map.of("DeleteRange", 1))),
+                    new ClientLimits(100, 100, 16 << 20, STALL, 0, 0, Map.of("DeleteRange", 1), ClientLimits.DEFAULT.warningRequestDuration())),
             () -> 0);
     private final Ticket other = scheduler.openCall(new ClientName(ClientName.Kind.USER, "other"),
             this, () -> {});
@@ -83,7 +85,11 @@ class GatewayTest {
 
     GatewayTest() {
         GatedRegistry registry = new GatedRegistry();
-        registry.openGuarded(List.of(keys, events), service -> service);
+        registry.open(List.of(
+                ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
+                        .addMethod(KVGrpc.getPutMethod(), Handler.unary(keys::put))
+                        .addMethod(KVGrpc.getRangeMethod(), Handler.unary(keys::range)).build(),
+                events.bindService()));
         HttpAccess access = new HttpAccess(HttpConfig.DEFAULT);
         var routes = new HttpRoutes(
                 Map.of("/livez",

@@ -17,11 +17,11 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,18 +56,16 @@ class GrpcInteropTest {
 
     GrpcInteropTest(@TempDir Path folder) throws Exception {
         GatedRegistry registry = new GatedRegistry();
-        var interceptors = TestServiceImpl.interceptors();
-        registry.openGuarded(List.of(new TestServiceImpl(timers)),
-                service -> ServerInterceptors.intercept(service, interceptors));
-        port = ClientPortNegotiator
-                .grpc(new ConnectionLimit(10), 100, Duration.ZERO, registry)
+        registry.open(List.of(ServerInterceptors.intercept(new TestServiceImpl(timers),
+                TestServiceImpl.interceptors())));
+        port = new GrpcPort(OneMember.config(folder).maxRequestBytes(10 << 20).build(),
+                new ConnectionLimit(10), registry, Services.UNTRACED, null,
+                UnaryOperator.identity())
                 .listen(loops,
                         NettyLoops.usesEpoll()
                                 ? EpollServerSocketChannel.class
                                 : NioServerSocketChannel.class,
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        OneMember.config(folder).maxRequestBytes(10 << 20).build(),
-                        Services.UNTRACED);
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         cases.setUp();
     }
 

@@ -355,6 +355,10 @@ class Http2ServerTest {
     void unreadLongAnswerGetsNoFurtherPartAndIsDropped() {
         reads = false;
         Queue<Consumer<ByteString>> asked = beginLongAnswer();
+        pass(MINUTE);
+        pass(MINUTE);
+        assertThat(frames).as("the member has not made a part yet").isEmpty();
+
         givePart(asked, 100_000);
         pass(MINUTE);
         pass(MINUTE);

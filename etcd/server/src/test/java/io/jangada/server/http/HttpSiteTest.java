@@ -12,6 +12,7 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.server.EtcdServer;
+import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
@@ -214,7 +215,7 @@ class HttpSiteTest {
     @Test
     void absoluteUrlsUncleanPathsAndHeadRequestsAreServed() throws Exception {
         int port = start(new HttpConfig(List.of(), List.of(), Set.of("*"), Set.of("etcd.test"),
-                true, false));
+                true, false, ConsoleMode.READ_ONLY));
         String end = " HTTP/1.1\r\nHost: etcd.test\r\nConnection: close\r\n\r\n";
         assertThat(raw(port, "GET http://user@etcd.test:80/health?serializable=true" + end))
                 .startsWith("HTTP/1.1 200 ").endsWith("{\"health\":\"true\",\"reason\":\"\"}");
@@ -297,7 +298,7 @@ class HttpSiteTest {
     void httpAndMetricsHaveSeparateListeners() throws Exception {
         ServerUrl any = ServerUrl.parse("test", "http://127.0.0.1:0");
         int port = start(new HttpConfig(List.of(any), List.of(any), Set.of("*"), Set.of("*"),
-                true, false));
+                true, false, ConsoleMode.READ_ONLY));
         List<Integer> http = running().httpAddresses().stream().map(InetSocketAddress::getPort)
                 .toList();
         assertThat(http).hasSize(2);
@@ -324,7 +325,7 @@ class HttpSiteTest {
     @Test
     void unknownHostsAndOriginsAreRefused() throws Exception {
         int port = start(new HttpConfig(List.of(), List.of(), Set.of("http://good"),
-                Set.of("127.0.0.1", "etcd.local"), true, false));
+                Set.of("127.0.0.1", "etcd.local"), true, false, ConsoleMode.READ_ONLY));
         assertThat(raw(port, "GET /version HTTP/1.0\r\nHost: evil:2379\r\n\r\n"))
                 .startsWith("HTTP/1.1 421 ").contains("--host-whitelist");
         assertThat(raw(port, "HEAD /version HTTP/1.0\r\nHost: etcd.local\r\n\r\n"))
@@ -357,7 +358,7 @@ class HttpSiteTest {
     @Test
     void gatewayCanBeDisabled() throws Exception {
         int port = start(
-                new HttpConfig(List.of(), List.of(), Set.of("*"), Set.of("*"), false, false));
+                new HttpConfig(List.of(), List.of(), Set.of("*"), Set.of("*"), false, false, ConsoleMode.READ_ONLY));
         assertThat(post(port, "/v3/kv/put", "{\"key\":\"aw==\"}").body())
                 .isEqualTo("404 page not found\n");
         assertThat(get(port, "/health").headers().firstValue("access-control-allow-origin"))

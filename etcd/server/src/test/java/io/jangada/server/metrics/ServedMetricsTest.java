@@ -24,6 +24,7 @@ import io.jangada.api.etcd.WatchResponse;
 import io.jangada.harness.FreePorts;
 import io.jangada.server.OneMember;
 import io.jangada.server.RawHttp2;
+import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -72,7 +73,7 @@ class ServedMetricsTest {
     @Test
     void extensiveMetricsMeasureCalls(@TempDir Path folder) throws Exception {
         try (var member = OneMember.start(OneMember.config(folder).http(new HttpConfig(List.of(),
-                List.of(), Set.of("*"), Set.of("*"), true, true)).build())) {
+                List.of(), Set.of("*"), Set.of("*"), true, true, ConsoleMode.READ_ONLY)).build())) {
             put(member);
             String name = "grpc_server_handling_seconds_bucket{grpc_method=\"Put\","
                     + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\",le=";

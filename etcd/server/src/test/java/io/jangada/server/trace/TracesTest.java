@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // The lists of timelines are released: they have to keep working.
 class TracesTest {
     private static Trace trace(long number) {
         return new Trace(String.format("%032x", number), "Put", "key:\"a\"", "", "default",
@@ -49,14 +48,16 @@ class TracesTest {
 
     @Test
     void newestTracesOfEachKindAreKept() {
-        Traces traces = new Traces();
-        for (int i = 0; i < Traces.KEPT_MAX + 5; i++) {
-            traces.store().addAsked(kept(i));
+        TraceStore traces = new TraceStore();
+        for (int i = 0; i < TraceStore.KEPT_MAX + 5; i++) {
+            traces.addAsked(kept(i));
         }
-        traces.store().addSlow(kept(1_000));
-        assertThat(traces.recent()).hasSize(Traces.KEPT_MAX).first()
-                .isEqualTo(trace(Traces.KEPT_MAX + 4));
-        assertThat(traces.slow()).containsExactly(trace(1_000));
+        traces.addSlow(kept(1_000));
+        assertThat(traces.recent()).map(kept -> Trace.parse(kept.json()))
+                .hasSize(TraceStore.KEPT_MAX).first()
+                .isEqualTo(trace(TraceStore.KEPT_MAX + 4));
+        assertThat(traces.slow()).map(kept -> Trace.parse(kept.json()))
+                .containsExactly(trace(1_000));
     }
 
     @Test
@@ -70,7 +71,7 @@ class TracesTest {
 
     @Test
     void tracesAreJsonObjects() {
-        assertThat(Traces.json(List.of(trace(1)))).isEqualTo("[{\"id\":\"" + "0".repeat(31)
+        assertThat(KeptTrace.json(List.of(kept(1)), _ -> true)).isEqualTo("[{\"id\":\"" + "0".repeat(31)
                 + "1\",\"request\":\"Put\",\"content\":\"key:\\\"a\\\"\",\"user\":\"\","
                 + "\"member\":\"default\",\"begun\":\"2026-01-31T12:00:00Z\",\"tookNanos\":7,"
                 + "\"steps\":[{\"name\":\"received\",\"member\":\"default\",\"thread\":\"t\","

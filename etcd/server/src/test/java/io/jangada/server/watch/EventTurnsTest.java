@@ -20,7 +20,7 @@ import io.jangada.server.StreamClient;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.config.ClientLimits;
@@ -37,7 +37,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -55,7 +54,7 @@ class EventTurnsTest {
     private final MvccStore store = MvccStore.open(new MemoryBackend());
     private final Scheduler scheduler = new Scheduler(
             new Capacities(new Sizes(192 << 20, 64 << 20, 2),
-                    new ClientLimits(100, 100, 4 << 20, Duration.ofMinutes(1), 0, 0, Map.of())),
+                    new ClientLimits(100, 100, 4 << 20, Duration.ofMinutes(1), 0, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration())),
             () -> 0);
     private final WatchStreams streams = new WatchStreams();
     private final EventMessages messages = new EventMessages();
@@ -63,7 +62,7 @@ class EventTurnsTest {
     private final List<Change> changes = new ArrayList<>();
     private final LocalMember member;
     private final WatchHub hub;
-    private final AccessGuard access;
+    private final AccessControl access;
 
     private record Change(String key, long revision) {}
 
@@ -73,9 +72,9 @@ class EventTurnsTest {
         AuthStore auth = new AuthStore();
         member = virtual.start(store, new Applier(store, List.of(), new ApplyObserver() {}, auth));
         hub = WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT);
-        access = new AccessGuard(auth, store,
+        access = new AccessControl(auth, store,
                 new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0, new SplittableRandom(1)),
-                (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty());
+                (caughtUp, failed) -> caughtUp.run());
     }
 
     @Test

@@ -43,7 +43,7 @@ class StalledWatchersTest {
     private static OneMember start(Path folder, int responseBytesMax, Duration stallTimeout)
             throws Exception {
         ClientLimits limits = new ClientLimits(100, 10_000, responseBytesMax, stallTimeout,
-                0, 0, Map.of());
+                0, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration());
         return OneMember.start(OneMember.config(folder).limits(limits).build());
     }
 

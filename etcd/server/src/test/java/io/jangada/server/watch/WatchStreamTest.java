@@ -21,14 +21,13 @@ import io.jangada.server.StreamClient;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,9 +52,9 @@ class WatchStreamTest {
         LocalMember member = virtual.start(store,
                 new Applier(store, List.of(), new ApplyObserver() {}, auth));
         EventLoop loop = virtual.loop();
-        AccessGuard access = new AccessGuard(auth, store, new SimpleTokens(Duration.ofMinutes(1),
+        AccessControl access = new AccessControl(auth, store, new SimpleTokens(Duration.ofMinutes(1),
                 () -> 0, () -> 0, new SplittableRandom(1)),
-                (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty());
+                (caughtUp, failed) -> caughtUp.run());
         requests = new WatchStream(member, WatchHub.attach(store, loop, WatchLimits.DEFAULT), loop,
                 client, access, streams, new EventMessages(), Ticket.UNSCHEDULED)
                 .requests();

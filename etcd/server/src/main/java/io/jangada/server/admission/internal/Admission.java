@@ -46,7 +46,7 @@ final class Admission {
         if (!member.hasLeader() && requiresLeader(headers)) {
             return EtcdError.NO_LEADER.status();
         }
-        String version = member.checksApiVersion() ? headers.get(API_VERSION) : null;
+        String version = headers.get(API_VERSION);
         if (version != null && version.indexOf(NOT_ASCII) >= 0) {
             return EtcdError.INVALID_CLIENT_API_VERSION.status();
         }

@@ -8,7 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.TxnRequest;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.Barrier;
 import io.jangada.server.auth.Caller;
@@ -19,11 +19,10 @@ import io.jangada.server.auth.Need.Mode;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.call.internal.EventQueue;
 import io.jangada.server.call.internal.Permit;
-import io.jangada.server.call.internal.RequestContext;
+import io.jangada.server.call.internal.Timing;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.methods.ApiMethod;
 import io.jangada.server.internal.methods.ApiMethod.Checked;
-import io.jangada.server.member.LocalMember;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +43,7 @@ public final class CallPermit implements Permit {
     private static final Need ROOT = new Need.Root();
     private static final int IPV6_NETWORK_BYTES = 8;
 
-    private final AccessGuard guard;
+    private final AccessControl access;
     private final Barrier barrier;
     private final ApiMethod method;
     private final MethodType type;
@@ -57,9 +56,9 @@ public final class CallPermit implements Permit {
     private @Nullable AuthState decidedBy;
     private @Nullable EtcdError refusalInStream;
 
-    public CallPermit(AccessGuard guard, Barrier barrier, ApiMethod method, MethodType type,
+    private CallPermit(AccessControl access, Barrier barrier, ApiMethod method, MethodType type,
             Credential credential, Supplier<String> address) {
-        this.guard = guard;
+        this.access = access;
         this.method = method;
         this.barrier = barrier;
         this.type = type;
@@ -68,21 +67,17 @@ public final class CallPermit implements Permit {
     }
 
     /**
-     * The permits for the front door of {@code member}. A call that waits for the member to catch up records that in its timeline.
+     * The permits for a member's front door.
      *
+     * @param barriers returns the barrier for a call, which records a wait in the call's timeline
      * @param commonName the common name of the client certificate, if it may identify a call's user
      */
-    public static Permit.Source source(AccessGuard guard, LocalMember member,
+    public static Permit.Source source(AccessControl access, Function<Timing, Barrier> barriers,
             Function<ServerCall<?, ?>, Optional<String>> commonName) {
-        return (method, call, headers, timing) -> new CallPermit(guard,
-                (caughtUp, failed) -> member
-                        .readIndex(RequestContext.timedBy(timing).carriedBy(caughtUp), failed),
+        return (method, call, headers, timing) -> new CallPermit(access, barriers.apply(timing),
                 method, call.getMethodDescriptor().getType(),
-                Credential.of(headers, commonName.apply(call)), () -> address(call));
-    }
-
-    public Credential credential() {
-        return credential;
+                Credential.of(headers, commonName.apply(call)),
+                () -> address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
     }
 
     @Override
@@ -92,12 +87,12 @@ public final class CallPermit implements Permit {
 
     @Override
     public Caller renewedCaller() {
-        return renewed(guard.state());
+        return renewed(access.state());
     }
 
     @Override
     public synchronized Permit snapshot() {
-        CallPermit copy = new CallPermit(guard, barrier, method, type, credential, address);
+        CallPermit copy = new CallPermit(access, barrier, method, type, credential, address);
         copy.caller = caller;
         copy.need = need;
         copy.decidedBy = decidedBy;
@@ -110,13 +105,8 @@ public final class CallPermit implements Permit {
         return address.get();
     }
 
-    /** The address by which the password guesses of {@code call} are counted. */
-    public static String address(ServerCall<?, ?> call) {
-        return address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-    }
-
     /** For IPv6 it is the network, since one client may use all of its addresses. Empty without a network address, as on a Unix socket. */
-    public static String address(@Nullable SocketAddress client) {
+    static String address(@Nullable SocketAddress client) {
         if (!(client instanceof InetSocketAddress at) || at.isUnresolved()) {
             return "";
         }
@@ -153,8 +143,8 @@ public final class CallPermit implements Permit {
         if (refusal.isPresent() || told instanceof Need.Nothing) {
             return refusal;
         }
-        AuthState state = guard.state();
-        return guard.refusal(state, renewed(state), told);
+        AuthState state = access.state();
+        return access.refusal(state, renewed(state), told);
     }
 
     @Override
@@ -162,24 +152,24 @@ public final class CallPermit implements Permit {
         if (method.checked() != Checked.WAITING) {
             return Optional.empty();
         }
-        AuthState state = guard.state();
-        return state.enabled() && guard.resolve(credential, state) instanceof Tokens.Unknown
+        AuthState state = access.state();
+        return state.enabled() && access.resolve(credential, state) instanceof Tokens.Unknown
                 ? Optional.of(EtcdError.INVALID_AUTH_TOKEN)
-                : guard.refusal(state, caller.at(state.revision()), need);
+                : access.refusal(state, caller.at(state.revision()), need);
     }
 
     /* A stream continues as long as its caller has the permission, at any revision. A unary answer also needs a credential that is
      * valid at the current revision (etcd: doSerialize). */
     @Override
     public synchronized Optional<EtcdError> refusalAfterChange() {
-        AuthState state = guard.state();
+        AuthState state = access.state();
         if (state == decidedBy || decidedBy == null) {
             return Optional.empty();
         }
         Optional<EtcdError> refusal = switch (method.checked()) {
             case ONCE, IN_STREAM -> Optional.empty();
             case WAITING -> refusalOfWait();
-            case RESPONSES -> guard.refusal(state,
+            case RESPONSES -> access.refusal(state,
                     type == MethodType.UNARY
                             ? renewed(state)
                             : caller.at(state.revision()),
@@ -198,7 +188,7 @@ public final class CallPermit implements Permit {
     private Caller renewed(AuthState state) {
         Caller last = caller;
         boolean isOld = last.authRevision() != 0 && last.authRevision() != state.revision();
-        return isOld && guard.resolve(credential, state) instanceof Tokens.Known(Caller known)
+        return isOld && access.resolve(credential, state) instanceof Tokens.Known(Caller known)
                 ? known
                 : last;
     }
@@ -250,7 +240,7 @@ public final class CallPermit implements Permit {
         }
 
         void decide() {
-            AuthState state = guard.state();
+            AuthState state = access.state();
             // A call that is checked again keeps its need, since authentication may be on by then.
             Need needed = state.enabled() || method.checked() != Checked.ONCE
                     ? need()
@@ -260,7 +250,7 @@ public final class CallPermit implements Permit {
                 pass.run();
                 return;
             }
-            switch (guard.resolve(credential, state)) {
+            switch (access.resolve(credential, state)) {
                 case Tokens.Known(Caller known) -> decideFor(known, needed, state);
                 case Tokens.Unknown ignored -> refuse(EtcdError.INVALID_AUTH_TOKEN);
                 case Tokens.Later ignored -> refuseUnlessBehind(EtcdError.INVALID_AUTH_TOKEN);
@@ -281,7 +271,7 @@ public final class CallPermit implements Permit {
         }
 
         private void decideFor(Caller known, Need needed, AuthState state) {
-            EtcdError refusal = guard.refusal(state, known, needed).orElse(null);
+            EtcdError refusal = access.refusal(state, known, needed).orElse(null);
             if (refusal == null) {
                 permitted(known, needed, state);
                 pass.run();

@@ -3,11 +3,9 @@ package io.jangada.server.admission.internal;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.jangada.server.call.internal.AmbientListener;
 import io.jangada.server.call.internal.Handler;
 import io.jangada.server.call.internal.Permit;
 import io.jangada.server.call.internal.RequestContext;
@@ -22,11 +20,6 @@ import io.jangada.server.internal.methods.MethodTable;
  */
 public record FrontDoor(MemberState member, Permit.Source permits, Timing.Source timings,
         OpenStreams streams) {
-    /** A door that looks only at the member's state. */
-    public FrontDoor(MemberState member, OpenStreams streams) {
-        this(member, Permit.Source.NONE, Timing.Source.NONE, streams);
-    }
-
     /** The same service, behind this door. */
     public ServerServiceDefinition guard(ServerServiceDefinition service) {
         var guarded = ServerServiceDefinition.builder(service.getServiceDescriptor());
@@ -40,19 +33,8 @@ public record FrontDoor(MemberState member, Permit.Source permits, Timing.Source
         return method.withServerCallHandler(guarded);
     }
 
-    /** Admits a call for a released guard, which gRPC runs as an interceptor. */
-    public <A, B> ServerCall.Listener<A> intercept(ServerCall<A, B> call, Metadata headers,
-            ServerCallHandler<A, B> next) {
-        // A permit may delay an event. Otherwise each event keeps what the outer interceptors have attached to it.
-        Handler<A, B> service = permits.equals(Permit.Source.NONE)
-                ? (context, admitted, same) -> new AmbientListener<>(
-                        () -> RequestContext.ambient().admitted(Permit.NONE, context.timing()),
-                        next, admitted, same)
-                : Handler.of(next);
-        return admit(RequestContext.ambient(), call, headers, service);
-    }
-
-    private <A, B> ServerCall.Listener<A> admit(RequestContext arrived, ServerCall<A, B> call,
+    /** Starts {@code service} for the call, unless the member refuses the call. */
+    <A, B> ServerCall.Listener<A> admit(RequestContext arrived, ServerCall<A, B> call,
             Metadata headers, Handler<A, B> service) {
         ApiMethod method = MethodTable.of(call.getMethodDescriptor());
         Timing timing = timings.of(method, call, headers);

@@ -5,40 +5,21 @@ import io.jangada.api.internal.StandbyRecord;
 import io.jangada.server.services.internal.duties.LazyMember;
 import java.util.concurrent.CompletableFuture;
 
-/** What the front door needs to know about its member. With the defaults, it refuses no call. Thread-safe; no method blocks. */
+/** What the front door needs to know about its member. Thread-safe; no method blocks. */
 public interface MemberState {
-    /** Has all defaults. */
-    MemberState SERVING = new MemberState() {};
-
-    default boolean hasLeader() {
-        return true;
-    }
+    boolean hasLeader();
 
     /** Whether the member was added as a learner. */
-    default boolean isLearner() {
-        return false;
-    }
+    boolean isLearner();
 
     /** Whether a CORRUPT alarm is raised for the member. */
-    default boolean isCorrupt() {
-        return false;
-    }
+    boolean isCorrupt();
 
-    default StandbyRecord standby() {
-        return StandbyRecord.getDefaultInstance();
-    }
-
-    default boolean checksApiVersion() {
-        return false;
-    }
+    StandbyRecord standby();
 
     /** Whether authentication is on. */
-    default boolean checksPermissions() {
-        return false;
-    }
+    boolean checksPermissions();
 
     /** Records a reader; see {@link LazyMember#read}. */
-    default CompletableFuture<?> read() {
-        return CompletableFuture.completedFuture(true);
-    }
+    CompletableFuture<?> read();
 }

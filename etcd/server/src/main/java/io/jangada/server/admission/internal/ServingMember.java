@@ -31,11 +31,6 @@ public record ServingMember(LocalMember member, Restrictions restrictions, AuthS
     }
 
     @Override
-    public boolean checksApiVersion() {
-        return true;
-    }
-
-    @Override
     public boolean checksPermissions() {
         return auth.state().enabled();
     }

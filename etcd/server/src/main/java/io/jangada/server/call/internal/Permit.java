@@ -16,9 +16,6 @@ public interface Permit {
 
     /** Issues the permits. */
     interface Source {
-        /** Checks no call. */
-        Source NONE = (method, call, headers, timing) -> Permit.NONE;
-
         /** {@code timing} records a wait for the member to catch up. */
         Permit of(ApiMethod method, ServerCall<?, ?> call, Metadata headers, Timing timing);
     }

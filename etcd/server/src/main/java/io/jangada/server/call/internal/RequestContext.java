@@ -82,11 +82,9 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
         }
     }
 
-    /** The call behind the front door. Behind the released guards, a call passes several doors, and each adds only its own part. */
+    /** The context of the call behind the front door. */
     public RequestContext admitted(Permit given, Timing begun) {
-        return new RequestContext(lifetime, ticket, transport,
-                given.equals(Permit.NONE) ? permit : given,
-                begun.equals(Timing.NONE) ? timing : begun, drain);
+        return new RequestContext(lifetime, ticket, transport, given, begun, drain);
     }
 
     /** This context with another {@link #drain}. */

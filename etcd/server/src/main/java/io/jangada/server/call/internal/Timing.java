@@ -14,9 +14,6 @@ public interface Timing {
 
     /** Begins the measurements. */
     interface Source {
-        /** Measures no call. */
-        Source NONE = (method, call, headers) -> Timing.NONE;
-
         Timing of(ApiMethod method, ServerCall<?, ?> call, Metadata headers);
     }
 

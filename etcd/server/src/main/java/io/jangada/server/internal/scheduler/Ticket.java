@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * counts the bytes in transit. The service asks for a turn before it does expensive work. Thread-safe; no method blocks.
  */
 public interface Ticket {
-    /** For work without a client, and for services behind gRPC's own server. It gets each turn at once, and counts nothing. */
+    /** For work without a client. It gets each turn at once, and counts nothing. */
     Ticket UNSCHEDULED = new Unscheduled();
 
     /** A turn for {@code amount}; null if the call would have to wait, or the ticket is closed. */

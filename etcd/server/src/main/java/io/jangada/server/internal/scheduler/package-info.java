@@ -2,8 +2,6 @@
 /**
  * Decides which client calls may use memory, reader threads and the log.
  * {@link io.jangada.server.internal.scheduler.Scheduler} explains how.
- *
- * <p>This package cannot move, because {@code ServerMetrics.attachLoad} was released with one of its types.
  */
 @NullMarked
 package io.jangada.server.internal.scheduler;

@@ -12,7 +12,7 @@ import io.jangada.server.admission.internal.OpenStreams;
 import io.jangada.server.admission.internal.RequestTimer;
 import io.jangada.server.admission.internal.Restrictions;
 import io.jangada.server.admission.internal.ServingMember;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.CertificateUser;
 import io.jangada.server.auth.Passwords;
@@ -20,6 +20,7 @@ import io.jangada.server.auth.Tokens;
 import io.jangada.server.auth.internal.ConsoleCertificate;
 import io.jangada.server.backup.SnapshotStreams;
 import io.jangada.server.call.internal.Permit;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.concurrency.ElectionService;
 import io.jangada.server.concurrency.LockService;
 import io.jangada.server.concurrency.QueueAccess;
@@ -45,7 +46,7 @@ import io.jangada.server.services.internal.space.SpaceService;
 import io.jangada.server.services.internal.standby.StandbyService;
 import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
-import io.jangada.server.trace.Traces;
+import io.jangada.server.trace.internal.TraceStore;
 import io.jangada.server.watch.WatchService;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ import java.util.stream.Stream;
 /** The services that clients can call on a member, behind its front door. The starting thread creates them. */
 final class ClientServices implements AutoCloseable {
     private final List<ServerServiceDefinition> services;
-    private final AccessGuard access;
+    private final AccessControl access;
     private final Passwords passwords;
     private final SnapshotStreams snapshots;
     private final WatchService watch;
@@ -83,7 +84,7 @@ final class ClientServices implements AutoCloseable {
      */
     record Parts(LocalMember member, AuthStore auth, Tokens tokens, LeaderCalls leader,
             Restrictions restrictions,
-            CorruptionChecker corruption, LeaderCalls.Peers peers, Traces traces,
+            CorruptionChecker corruption, LeaderCalls.Peers peers, TraceStore traces,
             Timelines timelines, Sampler sampler, ReportService reports, LazyMember lazy,
             Supplier<Origin> origin) {}
 
@@ -101,8 +102,7 @@ final class ClientServices implements AutoCloseable {
                 parts.leader());
         ranges = new LongRanges();
         space = SpaceService.start(member, platform.newRandom());
-        access = new AccessGuard(auth, member.store(), parts.tokens(), member::readIndex,
-                commonName(config));
+        access = new AccessControl(auth, member.store(), parts.tokens(), member::readIndex);
         KvService kv = new KvService(member, quota, ranges, access, threads.clientLoops());
         EventLoop watches = new RequestLoop(threads.watchLoop());
         watch = new WatchService(member, hub, watches, access);
@@ -128,7 +128,7 @@ final class ClientServices implements AutoCloseable {
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
     }
 
-    private static FrontDoor newDoor(Parts parts, AccessGuard access) {
+    private static FrontDoor newDoor(Parts parts, AccessControl access) {
         LocalMember member = parts.member();
         var state = new ServingMember(member, parts.restrictions(), parts.auth(), parts.lazy());
         var timer = new RequestTimer(member.config().limits().warningRequestDuration(),
@@ -136,7 +136,10 @@ final class ClientServices implements AutoCloseable {
         OpenStreams streams = parts.restrictions().streams();
         streams.monitorLeader(member.loop(), state::hasLeader,
                 Duration.ofMillis(member.config().electionTimeoutMillis()));
-        Permit.Source permits = CallPermit.source(access, member, commonName(member.config()));
+        Permit.Source permits = CallPermit.source(access,
+                timing -> (caughtUp, failed) -> member
+                        .readIndex(RequestContext.timedBy(timing).carriedBy(caughtUp), failed),
+                commonName(member.config()));
         return new FrontDoor(state, permits, timer, streams);
     }
 
@@ -151,7 +154,7 @@ final class ClientServices implements AutoCloseable {
     }
 
     /** Knows the users of calls. */
-    AccessGuard access() {
+    AccessControl access() {
         return access;
     }
 

@@ -24,7 +24,7 @@ import io.jangada.server.services.internal.load.RecentClients;
 import io.jangada.server.services.internal.origin.Origin;
 import io.jangada.server.trace.Sampler;
 import io.jangada.server.trace.Timelines;
-import io.jangada.server.trace.Traces;
+import io.jangada.server.trace.internal.TraceStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -41,7 +41,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         ReportService reports = judgeHealth();
         LeaderDesk desk = new LeaderDesk(member, group.leases(),
                 new ClusterChanges(member, host.network()::isConnected));
-        Traces traces = new Traces();
+        TraceStore traces = new TraceStore();
         Timelines timelines = new Timelines(traces, member.node(), host::ask, member::name, loop,
                 shared.threads().clock(), shared.platform().newRandom());
         LazyMember lazy = new LazyMember(member.node(), loop);

@@ -90,7 +90,7 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
 
     private void open(ClientServices services) {
         updateAddresses();
-        ports.registry().openBound(services.services());
+        ports.registry().open(services.services());
         ports.console().serve(services.access(), parts.peers());
         long entryBytes = EntryMemory.ofHeap(shared.platform().sizes());
         new Publisher(group.member(), shared.platform().tuning().publishedEntryBytes(entryBytes),

@@ -4,18 +4,12 @@ package io.jangada.server.admission.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
+import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Server;
 import io.grpc.ServerCall;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.stub.StreamObserver;
+import io.grpc.health.v1.HealthGrpc;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
@@ -23,171 +17,214 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.internal.StandbyRecord;
 import io.jangada.api.lock.LockGrpc;
+import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.auth.Caller;
-import io.jangada.server.call.internal.Handler;
-import io.jangada.server.call.internal.RequestContext;
-import io.jangada.server.call.internal.Timing;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.methods.ApiMethod;
 import io.jangada.server.internal.methods.MethodTable;
-import java.io.IOException;
-import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls through gRPC in this thread. No service responds unless the test makes it. */
+/** Calls in this thread. No service responds unless the test makes it. */
 class FrontDoorTest {
     private static final StandbyRecord STANDBY = StandbyRecord.newBuilder().setSource(7).build();
     private static final StandbyRecord FILLING = STANDBY.toBuilder()
             .setFilledTo(ByteString.copyFromUtf8("k")).build();
     private static final Caller USER = new Caller("u", 3);
+    private static final RangeRequest READ = RangeRequest.getDefaultInstance();
+    private static final String FILLS = "jangada: a snapshot is filling this standby";
+    private static final String READ_ONLY = "jangada: this cluster is a standby, and refuses writes";
 
-    private final Restrictions restrictions = new Restrictions();
-    private final List<StreamObserver<RangeRequest>> served = new ArrayList<>();
-    private final List<String> ends = new ArrayList<>();
-    private final List<Server> servers = new ArrayList<>();
-    private final List<ManagedChannel> channels = new ArrayList<>();
-    private Runnable whileAStreamBegins = () -> {};
-    private boolean isLearner;
-    private boolean hasLeader = true;
-    private final FrontDoor door = new FrontDoor(new MemberState() {
-        @Override
-        public boolean hasLeader() {
-            return hasLeader;
-        }
+    private final FakeMember member = new FakeMember();
+    private final Restrictions restrictions = member.restrictions;
+    private final FrontDoor door = member.door((_, _, _, _) -> () -> USER);
+    private final VirtualEventLoops loops = new VirtualEventLoops();
 
-        @Override
-        public boolean isLearner() {
-            return isLearner;
-        }
-
-        @Override
-        public boolean isCorrupt() {
-            return restrictions.isCorrupt();
-        }
-
-        @Override
-        public StandbyRecord standby() {
-            return restrictions.standby();
-        }
-    }, (method, call, headers, timing) -> () -> USER, Timing.Source.NONE, restrictions.streams());
-
-    @AfterEach
-    void stop() {
-        channels.forEach(ManagedChannel::shutdownNow);
-        servers.forEach(Server::shutdownNow);
+    @Test
+    void handlerGetsTheCallerAsAnArgument() {
+        assertThat(call(KVGrpc.getPutMethod()).callers).containsExactly(USER);
     }
 
     @Test
-    void handlerGetsTheCallerAsAnArgument() throws IOException {
-        call(KVGrpc.getPutMethod());
-
-        assertThat(RequestContext.of(served.get(0)).permit().caller()).isEqualTo(USER);
-    }
-
-    @Test
-    void theFirstReasonWins() throws IOException {
-        hasLeader = false;
-        isLearner = true;
+    void theFirstReasonWins() {
+        member.hasLeader = false;
+        member.isLearner = true;
         restrictions.setStandby(FILLING);
         restrictions.setCorrupt(true);
 
-        call(KVGrpc.getTxnMethod(), "hasleader");
-        call(KVGrpc.getTxnMethod());
-        isLearner = false;
-        call(KVGrpc.getTxnMethod());
+        assertRefused(call(KVGrpc.getTxnMethod(), "hasleader"), "etcdserver: no leader");
+        assertRefused(call(KVGrpc.getTxnMethod()), "etcdserver: rpc not supported for learner");
+        member.isLearner = false;
+        assertRefused(call(KVGrpc.getTxnMethod()), FILLS);
         restrictions.setStandby(STANDBY);
-        call(KVGrpc.getTxnMethod());
-
-        assertThat(ends).containsExactly("Txn etcdserver: no leader",
-                "Txn etcdserver: rpc not supported for learner",
-                "Txn jangada: a snapshot is filling this standby",
-                "Txn etcdserver: corrupt cluster");
-        assertThat(served).isEmpty();
+        assertRefused(call(KVGrpc.getTxnMethod()), "etcdserver: corrupt cluster");
     }
 
     @Test
-    void eachRestrictionEndsOnlyTheStreamsThatItForbids() throws IOException {
-        call(LeaseGrpc.getLeaseKeepAliveMethod());
-        call(WatchGrpc.getWatchMethod());
-        call(MaintenanceGrpc.getSnapshotMethod());
-        call(LockGrpc.getLockMethod());
+    void learnerServesCallsThatNeedNoLeader() {
+        member.isLearner = true;
+
+        assertServed(call(MaintenanceGrpc.getStatusMethod()));
+        assertServed(call(MaintenanceGrpc.getSnapshotMethod()));
+        assertServed(call(KVGrpc.getRangeMethod(), READ.toBuilder().setSerializable(true).build(),
+                new Metadata()));
+    }
+
+    @Test
+    void onlyAVoterServesAllOtherCalls() {
+        for (MethodDescriptor<?, ?> method : List.of(KVGrpc.getPutMethod(), KVGrpc.getRangeMethod(),
+                WatchGrpc.getWatchMethod(), MaintenanceGrpc.getHashKVMethod(),
+                HealthGrpc.getCheckMethod())) {
+            member.isLearner = true;
+            assertRefused(call(method), "etcdserver: rpc not supported for learner");
+            member.isLearner = false;
+            assertServed(call(method));
+        }
+    }
+
+    @Test
+    void clientVersionMustBeText() {
+        assertServed(call(KVGrpc.getPutMethod(), READ, version((byte) '3', (byte) '.', (byte) '7')));
+
+        var garbled = call(KVGrpc.getPutMethod(), READ, version((byte) '3', (byte) 0xff));
+
+        assertThat(garbled.closedWith).isEqualTo(EtcdError.INVALID_CLIENT_API_VERSION.status());
+        assertThat(garbled.received).isEmpty();
+    }
+
+    private static Metadata version(byte... value) {
+        return InternalMetadata
+                .newMetadata("client-api-version".getBytes(StandardCharsets.US_ASCII), value);
+    }
+
+    @Test
+    void eachRestrictionEndsOnlyTheStreamsThatItForbids() {
+        var calls = List.of(call(LeaseGrpc.getLeaseKeepAliveMethod()),
+                call(WatchGrpc.getWatchMethod()), call(MaintenanceGrpc.getSnapshotMethod()),
+                call(LockGrpc.getLockMethod()));
 
         restrictions.setStandby(STANDBY);
         restrictions.setCorrupt(true);
         restrictions.setStandby(FILLING);
 
-        assertThat(ends).containsExactly(
-                "LeaseKeepAlive jangada: this cluster is a standby, and refuses writes",
-                "Watch etcdserver: corrupt cluster",
-                "Snapshot jangada: a snapshot is filling this standby");
-        assertThat(restrictions.streams().all()).as("the waiting lock").hasSize(1);
+        assertThat(calls).map(FrontDoorTest::end).containsExactly(READ_ONLY,
+                "etcdserver: corrupt cluster", FILLS, "open");
     }
 
     @Test
-    void readThatAFillOvertakesFailsUnlessItAsksForUnfinishedData() throws IOException {
+    void readThatAFillOvertakesFailsUnlessItAsksForUnfinishedData() {
         restrictions.setStandby(STANDBY);
-        call(KVGrpc.getRangeMethod());
-        call(KVGrpc.getRangeMethod(), "jangada-unfinished");
+        var calls = List.of(call(KVGrpc.getRangeMethod()),
+                call(KVGrpc.getRangeMethod(), "jangada-unfinished"));
 
         restrictions.setStandby(FILLING);
-        for (StreamObserver<RangeRequest> out : served) {
-            out.onNext(RangeRequest.getDefaultInstance());
-            out.onCompleted();
-        }
+        calls.forEach(call -> call.asService().close(Status.OK, new Metadata()));
 
-        assertThat(ends).containsExactly("Range jangada: a snapshot is filling this standby",
-                "Range ok");
+        assertThat(calls).map(FrontDoorTest::end).containsExactly(FILLS, "ok");
     }
 
     @Test
-    void standbySaysWhyItHasRefusedAWrite() throws IOException {
+    void standbySaysWhyItHasRefusedAWrite() {
         restrictions.setStandby(STANDBY);
-        call(KVGrpc.getPutMethod());
+        var put = call(KVGrpc.getPutMethod());
 
-        served.get(0).onError(EtcdError.NOT_CAPABLE.exception());
+        put.asService().close(EtcdError.NOT_CAPABLE.status(), new Metadata());
 
-        assertThat(ends)
-                .containsExactly("Put jangada: this cluster is a standby, and refuses writes");
+        assertThat(end(put)).isEqualTo(READ_ONLY);
     }
 
     @Test
-    void cancelledStreamLeavesTheSet() throws IOException {
-        call(WatchGrpc.getWatchMethod());
-        assertThat(restrictions.streams().all()).hasSize(1);
+    void streamLeavesTheSetWhenItIsCancelledOrComplete() {
+        var cancelled = new FakeCall<>(WatchGrpc.getWatchMethod()).enter(door, new Metadata());
+        var complete = new FakeCall<>(WatchGrpc.getWatchMethod()).enter(door, new Metadata());
+        assertThat(restrictions.streams().all()).hasSize(2);
 
-        channels.get(0).shutdownNow();
+        cancelled.onCancel();
+        complete.onComplete();
 
         assertThat(restrictions.streams().all()).isEmpty();
     }
 
     @Test
-    void restrictionEndsAStreamThatIsJustBeginning() throws IOException {
-        whileAStreamBegins = () -> restrictions.setCorrupt(true);
+    void restrictionEndsAStreamThatIsJustBeginning() {
+        var watch = new FakeCall<>(WatchGrpc.getWatchMethod());
 
-        call(WatchGrpc.getWatchMethod());
+        var _ = watch.enter(door, new Metadata(), (context, call, headers) -> {
+            restrictions.setCorrupt(true);
+            return watch.start(context, call, headers);
+        });
 
-        assertThat(ends).containsExactly("Watch etcdserver: corrupt cluster");
+        assertThat(end(watch)).isEqualTo("etcdserver: corrupt cluster");
     }
 
     @Test
-    void headerForUnfinishedDataCountsOnlyOnAStandby() throws IOException {
-        call(WatchGrpc.getWatchMethod(), "jangada-unfinished");
+    void headerForUnfinishedDataCountsOnlyOnAStandby() {
+        var watch = call(WatchGrpc.getWatchMethod(), "jangada-unfinished");
 
         restrictions.setStandby(FILLING);
 
-        assertThat(ends).containsExactly("Watch jangada: a snapshot is filling this standby");
+        assertThat(end(watch)).isEqualTo(FILLS);
     }
 
     @Test
-    void waitingLockOutlastsTheLossOfTheLeader() throws IOException {
-        call(LockGrpc.getLockMethod(), "hasleader");
-        call(WatchGrpc.getWatchMethod(), "hasleader");
+    void streamEndsAfterThreeElectionTimeoutsWithoutLeader() {
+        monitorLeader();
+        var watch = call(WatchGrpc.getWatchMethod(), "hasleader");
 
-        restrictions.streams().all().forEach(AdmittedCall::endIfLeaderIsRequired);
+        member.hasLeader = false;
+        loops.runFor(Duration.ofMillis(2_900));
+        assertThat(end(watch)).isEqualTo("open");
+        loops.runFor(Duration.ofMillis(1_100));
+        assertThat(watch.serviceCanceled).isTrue();
+        watch.asService().sendMessage(READ);
+        watch.asService().close(Status.OK, new Metadata());
 
-        assertThat(ends).containsExactly("Watch etcdserver: no leader");
+        assertThat(end(watch)).isEqualTo("etcdserver: no leader");
+        assertThat(watch.sent).isEmpty();
+    }
+
+    @Test
+    void electedLeaderRestartsTheTimeout() {
+        monitorLeader();
+        var watch = call(WatchGrpc.getWatchMethod(), "hasleader");
+
+        for (int i = 0; i < 3; i++) {
+            member.hasLeader = false;
+            loops.runFor(Duration.ofMillis(2_500));
+            member.hasLeader = true;
+            loops.runFor(Duration.ofMillis(1_500));
+        }
+
+        assertThat(end(watch)).isEqualTo("open");
+    }
+
+    @Test
+    void waitingLockAndStreamsThatNeedNoLeaderOutlastItsLoss() {
+        monitorLeader();
+        Metadata needsNone = new Metadata();
+        needsNone.put(key("hasleader"), "false");
+        var calls = List.of(call(LockGrpc.getLockMethod(), "hasleader"),
+                call(WatchGrpc.getWatchMethod()), call(WatchGrpc.getWatchMethod(), READ, needsNone));
+
+        member.hasLeader = false;
+        loops.runFor(Duration.ofSeconds(10));
+
+        assertThat(calls).map(FrontDoorTest::end).containsOnly("open");
+    }
+
+    @Test
+    void streamThatRequiresALeaderIsRefusedAtOnceWithoutOne() {
+        member.hasLeader = false;
+
+        assertRefused(call(WatchGrpc.getWatchMethod(), "hasleader"), "etcdserver: no leader");
+    }
+
+    private void monitorLeader() {
+        door.streams().monitorLeader(loops.loop("server", thrown -> {
+            throw new AssertionError(thrown);
+        }), member::hasLeader, Duration.ofSeconds(1));
     }
 
     @Test
@@ -211,44 +248,47 @@ class FrontDoorTest {
                 .containsOnly(ApiMethod.Effect.SCAN, ApiMethod.Effect.READ);
     }
 
-    /* Only the method's name and type matter, so all messages have one type. */
-    private void call(MethodDescriptor<?, ?> named, String... flags) throws IOException {
-        var messages = KVGrpc.getRangeMethod().getRequestMarshaller();
-        var method = named.toBuilder(messages, messages).build();
+    private FakeCall<RangeRequest, RangeRequest> call(MethodDescriptor<?, ?> method,
+            String... flags) {
         Metadata headers = new Metadata();
         for (String flag : flags) {
-            headers.put(Metadata.Key.of(flag, Metadata.ASCII_STRING_MARSHALLER), "true");
+            headers.put(key(flag), "true");
         }
-        var call = serve(method).newCall(method, CallOptions.DEFAULT);
-        call.start(new ClientCall.Listener<>() {
-            @Override
-            public void onClose(Status status, Metadata trailers) {
-                ends.add(method.getBareMethodName() + " "
-                        + (status.isOk() ? "ok" : status.getDescription()));
-            }
-        }, headers);
-        call.request(1);
-        call.sendMessage(RangeRequest.getDefaultInstance());
-        call.halfClose();
+        return call(method, READ, headers);
     }
 
-    private ManagedChannel serve(MethodDescriptor<RangeRequest, RangeRequest> method)
-            throws IOException {
-        Handler<RangeRequest, RangeRequest> handler = method
-                .getType() == MethodDescriptor.MethodType.UNARY
-                        ? Handler.unary((request, out) -> served.add(out))
-                        : (context, call, headers) -> {
-                            whileAStreamBegins.run();
-                            call.request(1);
-                            return new ServerCall.Listener<>() {};
-                        };
-        String name = InProcessServerBuilder.generateName();
-        servers.add(InProcessServerBuilder.forName(name).directExecutor()
-                .addService(door.guard(
-                        ServerServiceDefinition.builder(String.valueOf(method.getServiceName()))
-                                .addMethod(method, handler).build()))
-                .build().start());
-        channels.add(InProcessChannelBuilder.forName(name).directExecutor().build());
-        return channels.getLast();
+    /* Only the method's name and type matter, so all messages have one type. */
+    private FakeCall<RangeRequest, RangeRequest> call(MethodDescriptor<?, ?> method,
+            RangeRequest request, Metadata headers) {
+        var messages = KVGrpc.getRangeMethod().getRequestMarshaller();
+        var call = new FakeCall<>(method.toBuilder(messages, messages).build());
+        ServerCall.Listener<RangeRequest> client = call.enter(door, headers);
+        client.onMessage(request);
+        client.onHalfClose();
+        return call;
+    }
+
+    private static Metadata.Key<String> key(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    private static String end(FakeCall<?, ?> call) {
+        Status status = call.closedWith;
+        if (status == null) {
+            return "open";
+        }
+        return status.isOk() ? "ok" : String.valueOf(status.getDescription());
+    }
+
+    private static void assertServed(FakeCall<?, ?> call) {
+        assertThat(end(call)).isEqualTo("open");
+        assertThat(call.received).hasSize(1);
+        assertThat(call.halfClosed).isTrue();
+    }
+
+    private static void assertRefused(FakeCall<?, ?> call, String reason) {
+        assertThat(end(call)).isEqualTo(reason);
+        assertThat(call.received).isEmpty();
+        assertThat(call.halfClosed).isFalse();
     }
 }

@@ -2,130 +2,81 @@
 package io.jangada.server.admission.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.Server;
 import io.grpc.ServerCall;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.stub.StreamObserver;
+import io.grpc.Status;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.PutRequest;
-import io.jangada.api.etcd.PutResponse;
 import io.jangada.api.etcd.RangeRequest;
-import io.jangada.api.etcd.RangeResponse;
-import java.io.IOException;
+import io.jangada.server.call.internal.Handler;
+import io.jangada.server.call.internal.Permit;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls through gRPC in this thread, at a member that has not caught up. */
+/** Calls in this thread, at a member that has not caught up. */
 class LazyAdmissionTest {
+    private final FakeMember member = new FakeMember();
     private final CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
-    private final AtomicInteger readers = new AtomicInteger();
-    private final AtomicBoolean checksPermissions = new AtomicBoolean();
-    private final AtomicInteger renewals = new AtomicInteger();
-    private final Server server;
-    private final ManagedChannel channel;
+    private final FrontDoor door = member.door((_, _, _, _) -> Permit.NONE);
 
-    private static final class Kv extends KVGrpc.KVImplBase {
-        @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> out) {
-            out.onNext(PutResponse.getDefaultInstance());
-            out.onCompleted();
-        }
-
-        @Override
-        public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
-            if (request.getCountOnly()) {
-                throw new IllegalStateException("a fault of the service");
-            }
-            out.onNext(RangeResponse.getDefaultInstance());
-            out.onCompleted();
-        }
-    }
-
-    LazyAdmissionTest() throws IOException {
-        var door = new FrontDoor(new MemberState() {
-            @Override
-            public CompletableFuture<?> read() {
-                readers.incrementAndGet();
-                return caughtUp;
-            }
-
-            @Override
-            public boolean checksPermissions() {
-                return checksPermissions.get();
-            }
-        }, new OpenStreams());
-        String name = InProcessServerBuilder.generateName();
-        server = InProcessServerBuilder.forName(name).directExecutor().addService(new Kv())
-                .addService(ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME)
-                        .addMethod(LeaseGrpc.getLeaseKeepAliveMethod(), (call, headers) -> {
-                            call.request(2);
-                            return new ServerCall.Listener<>() {
-                                @Override
-                                public void onMessage(LeaseKeepAliveRequest renewal) {
-                                    renewals.incrementAndGet();
-                                }
-                            };
-                        }).build())
-                .intercept(door::intercept).build().start();
-        channel = InProcessChannelBuilder.forName(name).directExecutor().build();
-    }
-
-    @AfterEach
-    void stop() {
-        channel.shutdownNow();
-        server.shutdownNow();
+    LazyAdmissionTest() {
+        member.caughtUp = caughtUp;
     }
 
     @Test
     void aPutNeitherWaitsNorCountsAsAReader() {
-        assertThat(KVGrpc.newFutureStub(channel).put(PutRequest.getDefaultInstance())).isDone();
-        assertThat(readers).hasValue(0);
+        var put = new FakeCall<>(KVGrpc.getPutMethod());
+
+        put.enter(door, new Metadata()).onMessage(PutRequest.getDefaultInstance());
+
+        assertThat(put.received).hasSize(1);
+        assertThat(member.readers).isZero();
     }
 
     @Test
-    void aRangeWaitsUntilTheMemberHasCaughtUp() throws Exception {
-        Future<RangeResponse> answer = KVGrpc.newFutureStub(channel)
-                .range(RangeRequest.getDefaultInstance());
-        assertThat(answer).isNotDone();
+    void aRangeWaitsUntilTheMemberHasCaughtUp() {
+        var range = new FakeCall<>(KVGrpc.getRangeMethod());
+        ServerCall.Listener<RangeRequest> client = range.enter(door, new Metadata());
+        client.onMessage(RangeRequest.getDefaultInstance());
+        client.onHalfClose();
+        assertThat(range.received).isEmpty();
+        assertThat(range.halfClosed).isFalse();
+
         caughtUp.complete(true);
-        assertThat(answer).isDone();
-        assertThat(answer.get()).isEqualTo(RangeResponse.getDefaultInstance());
+
+        assertThat(range.received).hasSize(1);
+        assertThat(range.halfClosed).isTrue();
     }
 
     @Test
     void aCallEndsIfItsServiceThrowsAfterTheWait() {
-        Future<RangeResponse> answer = KVGrpc.newFutureStub(channel)
-                .range(RangeRequest.newBuilder().setCountOnly(true).build());
+        var range = new FakeCall<>(KVGrpc.getRangeMethod());
+        ServerCall.Listener<RangeRequest> client = range.enter(door, new Metadata(),
+                Handler.unary((_, _) -> {
+                    throw new IllegalStateException("a fault of the service");
+                }));
+        client.onMessage(RangeRequest.getDefaultInstance());
+        client.onHalfClose();
+
         caughtUp.complete(true);
-        assertThat(answer).isDone();
-        assertThatThrownBy(answer::get).hasMessageContaining("UNKNOWN");
+
+        assertThat(range.closedWith).extracting(Status::getCode).isEqualTo(Status.Code.UNKNOWN);
     }
 
     @Test
     void aRenewalWaitsOnlyIfItNeedsAPermission() {
-        var call = channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
-        call.start(new ClientCall.Listener<>() {}, new Metadata());
-        call.sendMessage(LeaseKeepAliveRequest.getDefaultInstance());
-        checksPermissions.set(true);
-        call.sendMessage(LeaseKeepAliveRequest.getDefaultInstance());
-        assertThat(renewals).hasValue(1);
+        var renewals = new FakeCall<>(LeaseGrpc.getLeaseKeepAliveMethod());
+        ServerCall.Listener<LeaseKeepAliveRequest> client = renewals.enter(door, new Metadata());
+        client.onMessage(LeaseKeepAliveRequest.getDefaultInstance());
+        member.checksPermissions = true;
+        client.onMessage(LeaseKeepAliveRequest.getDefaultInstance());
+        assertThat(renewals.received).hasSize(1);
 
         caughtUp.complete(true);
 
-        assertThat(renewals).hasValue(2);
+        assertThat(renewals.received).hasSize(2);
     }
 }

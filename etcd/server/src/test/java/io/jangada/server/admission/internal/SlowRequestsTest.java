@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.jangada.api.etcd.Compare;
@@ -15,16 +14,14 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
+import io.jangada.server.call.internal.Permit;
 import io.jangada.server.config.GoDuration;
-import io.jangada.server.grpc.SlowRequests;
+import io.jangada.server.trace.Sampler;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // Deprecated, but released: it has to keep working.
 class SlowRequestsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("a\n");
     private static final ByteString SECRET = ByteString.copyFromUtf8("secret");
@@ -58,18 +55,22 @@ class SlowRequestsTest {
     /** The listener exists until the client has read the whole answer. Another class counts the bytes of unread answers. */
     @Test
     void sentAnswerIsNotKeptInMemory() {
-        List<ServerCall<RangeRequest, RangeResponse>> calls = new ArrayList<>();
-        var listener = new SlowRequests(Duration.ofSeconds(1), () -> 0).interceptCall(
-                new Taken(), new Metadata(), (call, headers) -> {
-                    calls.add(call);
-                    return new ServerCall.Listener<>() {};
-                });
-        WeakReference<RangeResponse> answer = answer(listener, calls.get(0));
+        var door = new FrontDoor(new FakeMember(), (_, _, _, _) -> Permit.NONE,
+                new RequestTimer(Duration.ofSeconds(1), () -> 0, null, Sampler.NONE),
+                new OpenStreams());
+        var call = new FakeCall<>(KVGrpc.getRangeMethod());
+        ServerCall.Listener<RangeRequest> listener = call.enter(door, new Metadata());
+
+        WeakReference<RangeResponse> answer = answer(listener, call.asService());
+        assertThat(call.sent).hasSize(1);
+        call.sent.clear();
+
         try {
             System.gc();
             assertThat(answer.get()).isNull();
         } finally {
             Reference.reachabilityFence(listener);
+            Reference.reachabilityFence(call);
         }
     }
 
@@ -80,31 +81,6 @@ class SlowRequestsTest {
         call.sendMessage(answer);
         call.close(Status.OK, new Metadata());
         return new WeakReference<>(answer);
-    }
-
-    /** A call that does not keep its answer. */
-    private static final class Taken extends ServerCall<RangeRequest, RangeResponse> {
-        @Override
-        public void request(int count) {}
-
-        @Override
-        public void sendHeaders(Metadata headers) {}
-
-        @Override
-        public void sendMessage(RangeResponse message) {}
-
-        @Override
-        public void close(Status status, Metadata trailers) {}
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
-
-        @Override
-        public MethodDescriptor<RangeRequest, RangeResponse> getMethodDescriptor() {
-            return KVGrpc.getRangeMethod();
-        }
     }
 
     @Test

@@ -3,8 +3,12 @@ package io.jangada.server.internal.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.health.HealthGrpc;
 import io.jangada.server.config.ClientLimits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RatesTest {
     private long nanos = Long.MAX_VALUE - 5; // Close to the overflow of the clock.
     private final Rates rates = new Rates(new ClientLimits(1, 1, 1, Duration.ZERO, 0, 4,
-            Map.of("Range", 6)), () -> nanos);
+            Map.of("Range", 6), ClientLimits.DEFAULT.warningRequestDuration()), () -> nanos);
 
     private int passing(String user, String method, int attempts) {
         int passed = 0;
@@ -36,6 +40,14 @@ class RatesTest {
         assertThat(passing("u", "Range", 100)).isEqualTo(4);
         assertThat(passing("v", "Range", 100)).isEqualTo(2);
         assertThat(passing("v", "Put", 100)).isEqualTo(2);
+    }
+
+    @Test
+    void probesAreNotRateLimited() {
+        assertThat(List.of(HealthGrpc.getCheckMethod(), HealthGrpc.getWatchMethod(),
+                HealthGrpc.getListMethod(), MaintenanceGrpc.getStatusMethod()))
+                .noneMatch(rates::limits);
+        assertThat(rates.limits(KVGrpc.getRangeMethod())).isTrue();
     }
 
     @Test

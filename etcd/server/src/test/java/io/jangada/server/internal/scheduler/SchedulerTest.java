@@ -28,7 +28,7 @@ class SchedulerTest {
     private final Scheduler scheduler = new Scheduler(
             new Capacities(new Sizes(192 * MIB, 64 * MIB, 2),
                     new ClientLimits(1, READS_WAITING_MAX, 16 * MIB, Duration.ofMinutes(1), 0, 2,
-                            Map.of())),
+                            Map.of(), ClientLimits.DEFAULT.warningRequestDuration())),
             () -> nanos);
     private final List<String> served = new ArrayList<>();
     private final List<Turn> turns = new ArrayList<>();

@@ -8,13 +8,15 @@ import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.grpc.GatedRegistry;
-import io.jangada.server.http.ClientPortNegotiator;
 import io.jangada.server.http.ConnectionLimit;
+import io.jangada.server.http.GrpcPort;
 import io.jangada.server.http.HttpListener;
 import io.jangada.server.http.HttpPipeline;
 import io.jangada.server.http.HttpSite;
 import io.jangada.server.transport.internal.calls.ClientChannels;
+import io.jangada.server.transport.internal.connections.TlsOpening;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -79,8 +81,7 @@ public final class ClientPorts implements AutoCloseable {
             Listening at = Listening.at(url);
             try {
                 at.clear();
-                servers.add(
-                        negotiator(url).listen(netty, at.channel(), at.address(), config, metrics));
+                servers.add(port(url).listen(netty, at.channel(), at.address()));
             } catch (IOException busy) {
                 throw new StartException("cannot listen on client URL " + url + ": "
                         + BindReason.of(busy), busy);
@@ -100,7 +101,7 @@ public final class ClientPorts implements AutoCloseable {
 
     /** Serves {@code connection} as if the first gRPC port had accepted it. The ports need not be open. On the connection's loop. */
     public void accept(Channel connection) {
-        negotiator(config.listenClientUrls().get(0)).accept(connection, config, metrics);
+        port(config.listenClientUrls().getFirst()).accept(connection);
     }
 
     /** Logs where clients can connect, and whether the limit on open files reduces their connections. */
@@ -160,18 +161,19 @@ public final class ClientPorts implements AutoCloseable {
         return new InetSocketAddress(at.host(), at.port());
     }
 
-    private ClientPortNegotiator negotiator(ServerUrl url) {
-        ClientPortNegotiator negotiator = ClientPortNegotiator.grpc(connections,
-                config.maxConcurrentStreams(), config.limits().stallTimeout(), registry);
-        if (config.http().listenClientHttpUrls().isEmpty()) {
-            negotiator = negotiator.withHttp(site.clients());
-        }
+    private GrpcPort port(ServerUrl url) {
+        return new GrpcPort(config, connections, registry, metrics,
+                config.http().listenClientHttpUrls().isEmpty() ? site.clients() : null,
+                protocol -> withTls(url, protocol));
+    }
+
+    private ChannelHandler withTls(ServerUrl url, ChannelHandler protocol) {
         if (!url.isTls() || tls == null) {
-            return negotiator;
+            return protocol;
         }
         return config.sharesItsPort(url)
-                ? negotiator.withOptionalTls(tls)
-                : negotiator.withTls(tls);
+                ? TlsOpening.optional(tls, protocol)
+                : new TlsOpening(tls, protocol);
     }
 
     /** Accepts no new clients. Connected clients are asked to reconnect elsewhere, with the next answer. */

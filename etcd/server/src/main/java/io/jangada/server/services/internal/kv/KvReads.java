@@ -8,7 +8,7 @@ import io.jangada.api.etcd.RangeStreamResponse;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.server.apply.TxnReader;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.turns.ScheduledCall;
 
@@ -16,10 +16,10 @@ import io.jangada.server.services.internal.turns.ScheduledCall;
 public final class KvReads {
     private final LocalMember member;
     private final PartedAnswer.Sender ranges;
-    private final AccessGuard access;
+    private final AccessControl access;
     private final PageCounts counts = new PageCounts();
 
-    public KvReads(LocalMember member, PartedAnswer.Sender ranges, AccessGuard access) {
+    public KvReads(LocalMember member, PartedAnswer.Sender ranges, AccessControl access) {
         this.member = member;
         this.ranges = ranges;
         this.access = access;

@@ -21,7 +21,7 @@ import io.jangada.mvcc.RangeSize;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.backend.NotInMemoryException;
 import io.jangada.server.apply.internal.EntryMemory;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
@@ -49,7 +49,7 @@ public final class KvWrites {
 
     private final LocalMember member;
     private final PartedAnswer.Sender ranges;
-    private final AccessGuard access;
+    private final AccessControl access;
     private final WaitingWrites waiting;
 
     /** Proposes a write if it fits with the data in a view, and returns whether it did. */
@@ -57,7 +57,7 @@ public final class KvWrites {
         boolean maybePropose(ReadView view, ReaderTurn reader);
     }
 
-    public KvWrites(LocalMember member, PartedAnswer.Sender ranges, AccessGuard access) {
+    public KvWrites(LocalMember member, PartedAnswer.Sender ranges, AccessControl access) {
         this.member = member;
         this.ranges = ranges;
         this.access = access;

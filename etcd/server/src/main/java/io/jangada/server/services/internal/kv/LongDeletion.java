@@ -7,7 +7,7 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.mvcc.KeyRange;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Allowance;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.member.LocalMember;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param deleted the number of deleted keys
  * @param revision of the deletion
  */
-record LongDeletion(LocalMember member, AccessGuard access, Caller caller,
+record LongDeletion(LocalMember member, AccessControl access, Caller caller,
         DeleteRangeRequest request, long deleted, long revision)
         implements
             LongRead {

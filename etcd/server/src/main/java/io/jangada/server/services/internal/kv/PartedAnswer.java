@@ -8,7 +8,6 @@ import io.jangada.mvcc.ReadView;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RequestRejected;
-import io.jangada.server.call.internal.AnswerStream;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.services.internal.turns.NoTurn;
@@ -35,7 +34,7 @@ public final class PartedAnswer<T extends Message> implements LongAnswer {
     private final ScheduledCall<T> call;
     private final LongRead read;
     private final ResponseMemory memory;
-    private final AnswerStream stream;
+    private final T empty;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable ReadView view;
     private LongRead.@Nullable Plan plan;
@@ -51,12 +50,12 @@ public final class PartedAnswer<T extends Message> implements LongAnswer {
     }
 
     public PartedAnswer(Consumer<PartedAnswer<?>> ended, ScheduledCall<T> call, LongRead read,
-            ResponseMemory memory, AnswerStream stream) {
+            ResponseMemory memory, T empty) {
         this.ended = ended;
         this.call = call;
         this.read = read;
         this.memory = memory;
-        this.stream = stream;
+        this.empty = empty;
     }
 
     /** The turn for a response whose pieces hold {@code heldBytes}. Its minimum bounds the number of open views. */
@@ -113,7 +112,10 @@ public final class PartedAnswer<T extends Message> implements LongAnswer {
         }
         memory.keep(turnBytes(planned.heldBytes()));
         pieces = planned;
-        stream.complete(this);
+        // The front door sees an empty message, and may still refuse it.
+        Objects.requireNonNull(call.context().transport()).replaceMessage(this);
+        call.out().onNext(empty);
+        call.out().onCompleted();
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.mvcc.KeyValue;
 import io.jangada.mvcc.RangePage;
 import io.jangada.mvcc.ReadView;
-import io.jangada.server.answer.internal.WholeAnswers;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.Listing;
 import io.jangada.server.apply.RangeReader;
@@ -53,7 +52,7 @@ record RangeRead(LocalMember member, PageCounts counts,
 
     @Override
     public StatusRuntimeException tooLarge() {
-        return WholeAnswers.tooLong(EtcdError.TOO_MANY_REQUESTS.status());
+        return EtcdError.TOO_MANY_REQUESTS.exception();
     }
 
     @Override

@@ -14,13 +14,12 @@ import io.jangada.mvcc.RangeOptions;
 import io.jangada.mvcc.RangePage;
 import io.jangada.mvcc.RangeResult;
 import io.jangada.mvcc.ReadView;
-import io.jangada.server.answer.internal.WholeAnswers;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.KvMessages;
 import io.jangada.server.apply.RangeReader;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.apply.TxnReader;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.error.EtcdError;
@@ -31,7 +30,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A transaction that only reads. Like a range, it needs no log entry (etcd: Txn). Immutable. */
-record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Supplier<Caller> caller,
+record TxnCall(LocalMember member, PageCounts counts, AccessControl access, Supplier<Caller> caller,
         TxnRequest request)
         implements
             Read<TxnResponse>,
@@ -48,7 +47,7 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Suppli
 
     @Override
     public StatusRuntimeException tooLarge() {
-        return WholeAnswers.tooLong(EtcdError.REQUEST_TOO_LARGE.status());
+        return EtcdError.REQUEST_TOO_LARGE.exception();
     }
 
     @Override
@@ -108,7 +107,7 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Suppli
      *
      * @throws RequestRejected if {@code caller} may not read {@code ranges}
      */
-    static void requirePermission(AccessGuard access, Caller caller, List<KeyRange> ranges) {
+    static void requirePermission(AccessControl access, Caller caller, List<KeyRange> ranges) {
         for (KeyRange range : ranges) { // Reading and watching need the same permission.
             access.refusal(caller, WatchCreateRequest.newBuilder().setKey(range.key())
                     .setRangeEnd(range.rangeEnd()).build()).ifPresent(refusal -> {
@@ -122,7 +121,7 @@ record TxnCall(LocalMember member, PageCounts counts, AccessGuard access, Suppli
      *
      * @throws RequestRejected if a change of users or roles has outdated its credential
      */
-    static Caller requireCurrent(AccessGuard access, Supplier<Caller> renewed) {
+    static Caller requireCurrent(AccessControl access, Supplier<Caller> renewed) {
         AuthState now = access.state(); // Read first, so that a change in between cannot make the caller look old.
         Caller caller = renewed.get();
         // A caller without a token has no revision that could be old. It gets here only if it has read no key (etcd: doSerialize).

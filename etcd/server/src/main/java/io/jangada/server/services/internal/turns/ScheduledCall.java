@@ -3,7 +3,6 @@ package io.jangada.server.services.internal.turns;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.jangada.server.answer.internal.WholeAnswers;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
@@ -47,8 +46,7 @@ public record ScheduledCall<T>(LocalMember member, RequestContext context, Execu
 
     /** Whether the transport can send a response in parts. */
     public boolean takesParts() {
-        return out instanceof ServerCallStreamObserver<T>
-                && WholeAnswers.WITHOUT_PORT.get(context.lifetime()) == null;
+        return out instanceof ServerCallStreamObserver<T>;
     }
 
     /** Whether nobody waits for the response any more. */

@@ -16,7 +16,7 @@ import io.netty.util.AttributeKey;
  * Refuses the streams of an HTTP/2 connection that exceed its limit or follow its last GOAWAY, and leaves its other streams alone.
  *
  * <p>This replaces Netty's own checks. Netty forgets a stream that it has refused, so the request's body, which is already on its way, ends
- * the whole connection. And Netty refuses with an exception, which gRPC logs with a stack trace. Belongs to the connection's loop.
+ * the whole connection. Belongs to the connection's loop.
  */
 public final class StreamLimit extends Http2FrameListenerDecorator {
     private static final AttributeKey<Integer> LAST_STREAM = AttributeKey.valueOf(StreamLimit.class,

@@ -1,11 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.transport.internal.connections;
 
-import io.grpc.netty.InternalProtocolNegotiationEvent;
-import io.grpc.netty.ProtocolNegotiationEvent;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsFailure;
-import io.jangada.server.auth.CertificateUser;
 import io.jangada.server.transport.internal.calls.ClientChannel;
 import io.jangada.server.transport.internal.calls.ConnectionErrors;
 import io.netty.buffer.ByteBuf;
@@ -17,14 +14,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Adds TLS to an accepted connection. After the handshake, it replaces itself by {@code next}. It reads nothing before it has checked
- * whether the certificate files have changed. gRPC's negotiation waits for the handshake, and then gets the name in the client's
- * certificate. Belongs to the connection's loop.
+ * whether the certificate files have changed. Belongs to the connection's loop.
  */
 public final class TlsOpening extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TlsOpening.class);
@@ -32,7 +27,6 @@ public final class TlsOpening extends ChannelInboundHandlerAdapter {
     private final TlsContexts contexts;
     private final ChannelHandler next;
     private final boolean isOptional;
-    private @Nullable ProtocolNegotiationEvent negotiation;
 
     /** For one connection. */
     public TlsOpening(TlsContexts contexts, ChannelHandler next) {
@@ -82,7 +76,6 @@ public final class TlsOpening extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         switch (event) {
-            case ProtocolNegotiationEvent begun -> negotiation = begun;
             case SslHandshakeCompletionEvent done when done.isSuccess() -> giveWay(context);
             case SslHandshakeCompletionEvent failed -> {
                 String reason = TlsFailure.reason(failed.cause());
@@ -98,16 +91,7 @@ public final class TlsOpening extends ChannelInboundHandlerAdapter {
     }
 
     private void giveWay(ChannelHandlerContext context) {
-        SslHandler tls = context.pipeline().get(SslHandler.class);
         context.pipeline().replace(this, null, next);
-        ProtocolNegotiationEvent begun = negotiation;
-        if (begun != null && tls == null) {
-            context.fireUserEventTriggered(begun);
-        } else if (begun != null) {
-            context.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(begun,
-                    CertificateUser.add(InternalProtocolNegotiationEvent.getAttributes(begun),
-                            tls.engine().getSession())));
-        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.server.EtcdServer;
 import io.jangada.server.StartException;
+import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
@@ -55,7 +56,7 @@ class BindReasonTest {
         ServerConfig client = builder(folder).listenClientUrls(url).build();
         ServerConfig metrics = builder(folder)
                 .http(new HttpConfig(List.of(), ServerUrl.parseList("metrics", url), Set.of("*"),
-                        Set.of("*"), true, false))
+                        Set.of("*"), true, false, ConsoleMode.READ_ONLY))
                 .build();
         for (ServerConfig config : List.of(client, metrics)) {
             assertThatThrownBy(() -> EtcdServer.start(config).close())

@@ -16,7 +16,7 @@ import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.AppliedLog;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
 import io.jangada.server.cluster.ClusterChanges;
@@ -42,7 +42,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -58,7 +57,7 @@ final class ScheduledMember {
     final QueueAccess queues;
     private final Scheduler scheduler = new Scheduler(
             new Capacities(new Sizes(192 << 20, 64 << 20, 2),
-                    new ClientLimits(1, 10_000, 16 << 20, Duration.ZERO, 0, 0, Map.of())),
+                    new ClientLimits(1, 10_000, 16 << 20, Duration.ZERO, 0, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration())),
             virtual.loops().clock()::nanos);
 
     /** The first of {@code members}; the others do not run. */
@@ -67,9 +66,9 @@ final class ScheduledMember {
         AppliedLog.begin(store, Applier.VERSION);
         member = virtual.startAmong(members, store,
                 new Applier(store, List.of(), new ApplyObserver() {}, auth));
-        AccessGuard access = new AccessGuard(auth, store,
+        AccessControl access = new AccessControl(auth, store,
                 new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0, new SplittableRandom(1)),
-                member::readIndex, call -> Optional.empty());
+                member::readIndex);
         Quota quota = new Quota(member);
         ranges = new LongRanges();
         kv = new KvService(member, quota, ranges, access, List.of());

@@ -33,7 +33,7 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.RequestRejected;
-import io.jangada.server.auth.AccessGuard;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.SimpleTokens;
@@ -41,7 +41,6 @@ import io.jangada.server.error.EtcdError;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,10 +88,10 @@ class TxnCallTest {
             applier.recover();
             applier.initialize(
                     new AppliedState(new EntryId(1, index), ConfState.ofVoters(List.of(1L))));
-            AccessGuard access = new AccessGuard(auth, store,
+            AccessControl access = new AccessControl(auth, store,
                     new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> index,
                             new SplittableRandom(1)),
-                    (caughtUp, failed) -> caughtUp.run(), call -> Optional.empty());
+                    (caughtUp, failed) -> caughtUp.run());
             TxnCall.requirePermission(access, Caller.ANONYMOUS, List.of(TOLD));
 
             for (String name : List.of("root", "u")) {
@@ -121,7 +120,7 @@ class TxnCallTest {
         }
     }
 
-    private static EtcdError refusal(AccessGuard access, Caller caller) {
+    private static EtcdError refusal(AccessControl access, Caller caller) {
         try {
             TxnCall.requirePermission(access, TxnCall.requireCurrent(access, () -> caller),
                     List.of(TOLD));

@@ -4,34 +4,22 @@ package io.jangada.server.transport.internal.connections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import com.google.protobuf.ByteString;
-import io.jangada.server.answer.LongAnswer;
-import io.jangada.server.answer.LongAnswers;
-import io.jangada.server.transport.internal.compat.LongAnswerWriter;
-import io.netty.buffer.ByteBufHolder;
-import io.netty.buffer.DefaultByteBufHolder;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests answers that wait for a client to read them, on one HTTP/2 connection, in virtual time. */
-@SuppressWarnings("deprecation") // The splicing is deprecated, but released: it has to keep working.
 class StalledClientsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -137,53 +125,6 @@ class StalledClientsTest {
         assertThat(watch.state()).isEqualTo(Http2Stream.State.OPEN);
         assertThat(read.state()).isEqualTo(Http2Stream.State.HALF_CLOSED_REMOTE);
         assertThat(channel.isOpen()).isTrue();
-    }
-
-    @Test
-    void longAnswerIsDroppedOnlyWhileItWaitsForItsClient() throws Exception {
-        List<Consumer<ByteString>> asked = new ArrayList<>();
-        Http2Stream stream = beginLongAnswer(asked);
-        timePasses();
-        timePasses();
-        assertThat(stream.isResetSent()).as("the member has not made a part yet").isFalse();
-
-        asked.get(0).accept(ByteString.copyFrom(new byte[100_000]));
-        channel.runPendingTasks();
-        channel.advanceTimeBy(1, TimeUnit.NANOSECONDS); // A timer adds the part.
-        channel.runPendingTasks();
-        timePasses();
-        timePasses();
-
-        assertThat(stream.isResetSent()).isTrue();
-        assertThat(asked).hasSize(1);
-    }
-
-    /** Writes a placeholder as gRPC does. {@code asked} receives the requests for parts. */
-    private Http2Stream beginLongAnswer(List<Consumer<ByteString>> asked) throws Exception {
-        LongAnswers answers = new LongAnswers(new SecureRandom(), sent -> {});
-        byte[] placeholder = answers.announce(new LongAnswer() {
-            @Override
-            public int bytes() {
-                return 1 << 20;
-            }
-
-            @Override
-            public void next(Consumer<ByteString> part) {
-                asked.add(part);
-            }
-        }).message().toByteArray();
-        channel.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
-            @Override
-            public void write(ChannelHandlerContext context, Object frame, ChannelPromise promise) {
-                var ignored = http2.encoder().writeData(context, 1,
-                        ((ByteBufHolder) frame).content(), 0, false, promise);
-            }
-        });
-        LongAnswerWriter.addTo(channel.pipeline(), http2.encoder(), answers, windows::watch);
-        Http2Stream stream = http2.connection().remote().createStream(1, true);
-        var ignored = channel.writeAndFlush(new DefaultByteBufHolder(Unpooled.buffer().writeByte(0)
-                .writeInt(placeholder.length).writeBytes(placeholder)));
-        return stream;
     }
 
     private static void leaveUnread(EmbeddedChannel client, int bytes) {

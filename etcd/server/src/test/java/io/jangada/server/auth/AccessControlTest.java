@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.Context;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
-import io.grpc.stub.ServerCalls;
 import io.jangada.api.auth.Permission;
 import io.jangada.api.election.CampaignRequest;
 import io.jangada.api.election.ElectionGrpc;
@@ -54,38 +53,35 @@ import io.jangada.mvcc.WatchHub;
 import io.jangada.mvcc.WatchLimits;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.server.VirtualMember;
-import io.jangada.server.admission.internal.CallPermit;
+import io.jangada.server.admission.internal.FakeCall;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.internal.ConsoleCertificate;
-import io.jangada.server.call.internal.EventQueue;
+import io.jangada.server.call.internal.Handler;
 import io.jangada.server.call.internal.Permit;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.grpc.ApiVersionGuard;
-import io.jangada.server.internal.methods.MethodTable;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.watch.WatchService;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the guard's work besides the decision itself: waiting, checking again, and passing on the caller. */
-@SuppressWarnings("deprecation") // Deprecated, but released: it has to keep working.
-final class AccessGuardTest {
+/** Tests the front door's permission checks besides the decision itself: waiting, checking again, and passing on the caller. */
+final class AccessControlTest {
     private static final RangeRequest READ = RangeRequest.newBuilder().setKey(utf8("b")).build();
     private static final PutRequest WRITE = PutRequest.newBuilder().setKey(utf8("w")).build();
 
-    private final GuardFixture fixture = new GuardFixture();
+    private final AccessFixture fixture = new AccessFixture();
 
-    AccessGuardTest() {
+    AccessControlTest() {
         fixture.lags = true;
     }
 
@@ -109,83 +105,58 @@ final class AccessGuardTest {
         FakeCall<Message, Message> call = fixture.call(KVGrpc.getPutMethod(), WRITE, asUser());
         assertThat(call.callers)
                 .containsExactly(new Caller("u", fixture.auth.state().revision()));
-        assertThat(Caller.current()).isEqualTo(Caller.ANONYMOUS);
     }
 
     @Test
-    void keptContextShowsTheDecisionOnItsOwnRequest() throws Exception {
-        List<Context> kept = new ArrayList<>();
-        ServerCall.Listener<WatchRequest> requests = fixture.guard.interceptCall(
-                new FakeCall<>(WatchGrpc.getWatchMethod()), asUser(),
-                (call, headers) -> new ApiVersionGuard().interceptCall(call, headers,
-                        (inner, same) -> new ServerCall.Listener<>() {
-                            @Override
-                            public void onMessage(WatchRequest request) {
-                                kept.add(Context.current());
-                            }
+    void watchServiceSeesTheDecisionOnEachRequest() {
+        fixture.lags = false;
+        var call = new FakeCall<>(WatchGrpc.getWatchMethod());
+        ServerCall.Listener<WatchRequest> requests = call.enter(fixture.door, asUser());
 
-                            @Override
-                            public void onCancel() {
-                                kept.add(Context.current());
-                            }
-                        }));
+        Stream.of("y", "b", "y").map(AccessControlTest::watch).forEach(requests::onMessage);
 
-        for (String key : List.of("y", "b", "y")) {
-            requests.onMessage(WatchRequest.newBuilder()
-                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key))).build());
-        }
-
-        requests.onCancel();
-
-        assertThat(kept.get(0).call(AccessGuard::currentRefusal))
-                .contains(EtcdError.PERMISSION_DENIED);
-        assertThat(kept.getLast().call(AccessGuard::currentRefusal)).isEmpty();
-        assertThat(kept.getLast().call(Caller::current).user()).isEqualTo("u");
+        Optional<EtcdError> denied = Optional.of(EtcdError.PERMISSION_DENIED);
+        assertThat(call.refusals).containsExactly(denied, Optional.empty(), denied);
+        assertThat(call.callers).containsExactly(Caller.ANONYMOUS, caller(), Caller.ANONYMOUS);
+        assertThat(call.context().permit().refusalInStream()).as("after the request").isEmpty();
+        assertThat(call.context().permit().caller()).as("after the request").isEqualTo(caller());
     }
 
+    /** The watch loop handles the first request only after the front door has decided on the second. */
     @Test
-    void watchServiceThatGetsItsRequestsLateUsesTheDecisionOnEach() throws Exception {
+    void watchServiceThatHandlesItsRequestsLateUsesTheDecisionOnEach() throws Exception {
         VirtualMember virtual = new VirtualMember();
         MvccStore store = MvccStore.open(new MemoryBackend());
         LocalMember member = virtual.start(store,
                 new Applier(store, List.of(), new ApplyObserver() {}, new AuthStore()));
         var service = new WatchService(member,
                 WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT), virtual.loop(),
-                fixture.guard);
-        var handler = ServerCalls
-                .<WatchRequest, WatchResponse>asyncBidiStreamingCall(service::watch);
+                fixture.access);
         var client = new FakeCall<>(WatchGrpc.getWatchMethod());
-        ServerCall.Listener<WatchRequest> requests = fixture.guard.interceptCall(client, asUser(),
-                (call, headers) -> new SimpleForwardingServerCallListener<>(
-                        handler.startCall(call, headers)) {
-                    @Override
-                    public void onMessage(WatchRequest request) {
-                        virtual.loop()
-                                .execute(Context.current().wrap(() -> super.onMessage(request)));
-                    }
-                });
+        ServerCall.Listener<WatchRequest> requests = client.enter(fixture.door, asUser(),
+                Handler.bidirectional(service::watch));
 
-        for (String key : List.of("y", "b")) {
-            requests.onMessage(WatchRequest.newBuilder()
-                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key))).build());
-        }
+        Stream.of("y", "b").map(AccessControlTest::watch).forEach(requests::onMessage);
         virtual.loops().runFor(Duration.ofSeconds(1));
 
         assertThat(client.sent).extracting(WatchResponse::getCanceled).containsExactly(true, false);
     }
 
+    private static WatchRequest watch(String key) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key))).build();
+    }
+
     @Test
-    void serviceMayForwardTheToken() {
-        Metadata headers = asUser();
-        Metadata handedOn = new Metadata();
-        ServerCall.Listener<PutRequest> ignored = fixture.guard.interceptCall(
-                new FakeCall<>(KVGrpc.getPutMethod()), headers, (call, unused) -> {
-                    Credential.current().addTo(handedOn);
-                    return new ServerCall.Listener<>() {};
-                });
-        assertThat(handedOn.get(GuardFixture.TOKEN)).isNotNull()
-                .isEqualTo(headers.get(GuardFixture.TOKEN));
-        assertThat(Credential.current()).isEqualTo(new Credential.None());
+    void passwordGuessesAreCountedByTheAddressOfTheConnection() {
+        var call = new FakeCall<>(AuthGrpc.getAuthenticateMethod());
+        call.attributes = Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, new InetSocketAddress("192.0.2.1", 1))
+                .build();
+
+        var _ = call.enter(fixture.door, new Metadata());
+
+        assertThat(call.context().permit().address()).isEqualTo("192.0.2.1");
     }
 
     @Test
@@ -212,7 +183,7 @@ final class AccessGuardTest {
         String letters = fixture.tokens.letters();
         long later = fixture.index + 1;
         FakeCall<Message, Message> call = fixture.call(KVGrpc.getPutMethod(), WRITE,
-                GuardFixture.headers(letters + "." + later));
+                AccessFixture.headers(letters + "." + later));
         assertThat(call.received).isEmpty();
         assertThat(call.halfClosed).isFalse();
         fixture.tokens.authenticated("u", SimpleTokens.digest(letters), later);
@@ -226,7 +197,7 @@ final class AccessGuardTest {
     @Test
     void unknownTokenIsRefusedAfterTheWait() {
         FakeCall<Message, Message> call = fixture.call(KVGrpc.getPutMethod(), WRITE,
-                GuardFixture.headers("made-up.99"));
+                AccessFixture.headers("made-up.99"));
         fixture.waiting.get(0).run();
         assertThat(call.closedWith).isEqualTo(EtcdError.INVALID_AUTH_TOKEN.status());
         assertThat(call.received).isEmpty();
@@ -235,7 +206,7 @@ final class AccessGuardTest {
     @Test
     void callFailsIfTheMemberCannotCatchUp() {
         FakeCall<Message, Message> call = fixture.call(KVGrpc.getPutMethod(), WRITE,
-                GuardFixture.headers("made-up.99"));
+                AccessFixture.headers("made-up.99"));
         fixture.failing.get(0).accept(EtcdError.TIMEOUT);
         assertThat(call.closedWith).isEqualTo(EtcdError.TIMEOUT.status());
         assertThat(call.received).isEmpty();
@@ -287,17 +258,13 @@ final class AccessGuardTest {
     }
 
     @Test
-    void callerFollowsTheRevisionWhileItsTokenIsValid() throws Exception {
+    void callerFollowsTheRevisionWhileItsTokenIsValid() {
         Caller first = new Caller("u", fixture.auth.state().revision());
-        var put = KVGrpc.getPutMethod();
-        Permit permit = new CallPermit(fixture.guard, fixture, MethodTable.of(put), put.getType(),
-                Credential.of(asUser(), Optional.empty()), () -> "");
-        permit.check(WRITE, new EventQueue(failure -> {}), () -> {}, refusal -> {});
-        Supplier<Caller> caller = permit::renewedCaller;
+        Permit permit = fixture.call(KVGrpc.getPutMethod(), WRITE, asUser()).context().permit();
         fixture.apply(newPassword("o"));
-        assertThat(caller.get()).isEqualTo(new Caller("u", first.authRevision() + 1));
+        assertThat(permit.renewedCaller()).isEqualTo(new Caller("u", first.authRevision() + 1));
         fixture.apply(newPassword("u"));
-        assertThat(caller.get()).isEqualTo(first);
+        assertThat(permit.renewedCaller()).isEqualTo(first);
     }
 
     @Test
@@ -309,8 +276,8 @@ final class AccessGuardTest {
                 new byte[]{'u'});
         List<Object> results = new ArrayList<>();
 
-        fixture.guard.identify(told, caller -> results.add(caller.user()), results::add);
-        fixture.guard.identify(sent, caller -> results.add(caller.user()), results::add);
+        fixture.access.identify(told, caller -> results.add(caller.user()), results::add);
+        fixture.access.identify(sent, caller -> results.add(caller.user()), results::add);
 
         assertThat(results).containsExactly("u", EtcdError.USER_EMPTY);
     }
@@ -345,12 +312,12 @@ final class AccessGuardTest {
         FakeCall<Message, LeaderResponse> call = fixture.call(ElectionGrpc.getObserveMethod(),
                 LeaderRequest.newBuilder().setName(utf8("own")).build(), asUser());
         fixture.grant("right", Permission.Type.READ, "zz", "");
-        fixture.guard.lookAgain();
+        fixture.door.streams().endUnpermitted();
         call.asService().sendMessage(LeaderResponse.getDefaultInstance());
         assertThat(call.sent).as("the change does not concern this call").hasSize(1);
         assertThat(call.closedWith).isNull();
         fixture.revoke("right", "own/", "own0");
-        fixture.guard.lookAgain();
+        fixture.door.streams().endUnpermitted();
         assertThat(call.closedWith).isEqualTo(EtcdError.PERMISSION_DENIED.status());
         assertThat(call.serviceCanceled).isTrue();
         call.asService().sendMessage(LeaderResponse.getDefaultInstance());
@@ -361,11 +328,11 @@ final class AccessGuardTest {
     void waitingCallEndsWhenItsPermissionIsRevoked() {
         FakeCall<Message, Message> call = waits();
         fixture.grant("right", Permission.Type.READ, "zz", "");
-        fixture.guard.lookAgain();
+        fixture.door.streams().endUnpermitted();
         assertThat(call.closedWith).as("the change does not concern this call").isNull();
 
         fixture.revoke("right", "own/", "own0");
-        fixture.guard.lookAgain();
+        fixture.door.streams().endUnpermitted();
 
         assertThat(call.closedWith).isEqualTo(EtcdError.PERMISSION_DENIED.status());
         assertThat(call.serviceCanceled).isTrue();
@@ -376,7 +343,7 @@ final class AccessGuardTest {
         FakeCall<Message, Message> call = waits();
         fixture.apply(InternalRaftRequest.newBuilder().setAuthUserChangePassword(
                 AuthUserChangePasswordRequest.newBuilder().setName("u").setHashedPassword("h")));
-        fixture.guard.lookAgain();
+        fixture.door.streams().endUnpermitted();
 
         assertThat(call.closedWith).isEqualTo(EtcdError.INVALID_AUTH_TOKEN.status());
         assertThat(call.serviceCanceled).isTrue();
@@ -393,14 +360,14 @@ final class AccessGuardTest {
     void lockNeedsPermissionForTheCallersOwnKeyOnly() {
         Need need = RequestNeeds.of(LockRequest.newBuilder().setName(utf8("b")).setLease(99)
                 .build());
-        assertThat(fixture.guard.refusal(fixture.auth.state(), caller(), need))
+        assertThat(fixture.access.refusal(fixture.auth.state(), caller(), need))
                 .contains(EtcdError.PERMISSION_DENIED);
         fixture.apply(InternalRaftRequest.newBuilder().setAuthRoleGrantPermission(
                 AuthRoleGrantPermissionRequest.newBuilder().setName("right").setPerm(
                         Permission.newBuilder().setPermType(Permission.Type.READWRITE)
                                 .setKey(utf8("b/63")))));
 
-        assertThat(fixture.guard.refusal(fixture.auth.state(), caller(), need)).isEmpty();
+        assertThat(fixture.access.refusal(fixture.auth.state(), caller(), need)).isEmpty();
     }
 
     private Caller caller() {
@@ -417,14 +384,14 @@ final class AccessGuardTest {
                 LeaseRevokeRequest.newBuilder().setID(Places.LEASE).build(),
                 LeaseTimeToLiveRequest.newBuilder().setID(Places.LEASE).setKeys(true).build())) {
             Need need = RequestNeeds.of(request);
-            assertThat(fixture.guard.refusal(now, new Caller("root", 1), need)).isEmpty();
-            assertThat(fixture.guard.refusal(now, new Caller("u", 1), need))
+            assertThat(fixture.access.refusal(now, new Caller("root", 1), need)).isEmpty();
+            assertThat(fixture.access.refusal(now, new Caller("u", 1), need))
                     .contains(EtcdError.AUTH_OLD_REVISION);
         }
-        assertThat(fixture.guard.refusal(now, new Caller("u", 1),
+        assertThat(fixture.access.refusal(now, new Caller("u", 1),
                 RequestNeeds.of(LeaseRevokeRequest.newBuilder().setID(99).build())))
                 .as("a lease without keys").isEmpty();
-        assertThat(fixture.guard.refusal(now, new Caller("root", 1), RequestNeeds.of(WRITE)))
+        assertThat(fixture.access.refusal(now, new Caller("root", 1), RequestNeeds.of(WRITE)))
                 .contains(EtcdError.AUTH_OLD_REVISION);
     }
 
@@ -463,7 +430,7 @@ final class AccessGuardTest {
             fixture.attach(attached.toArray(new ByteString[0]));
             for (Need.Mode mode : Need.Mode.values()) {
                 Need need = new Need.Keys(List.of(new Need.KeyAccess.OfLease(mode, Places.LEASE)));
-                assertThat(fixture.guard.refusal(state, user, need)).as("%s %d", mode, subset)
+                assertThat(fixture.access.refusal(state, user, need)).as("%s %d", mode, subset)
                         .isEqualTo(Decision.refusal(state, user, need, id -> attached));
             }
         }
@@ -471,10 +438,10 @@ final class AccessGuardTest {
 
     @Test
     void oneKeyOfALeaseStandsForItsPermittedRange() {
-        fixture.attach(Stream.of("own/1", "own/2", "w1", "w2", "y", "z").map(GuardFixture::utf8)
+        fixture.attach(Stream.of("own/1", "own/2", "w1", "w2", "y", "z").map(AccessFixture::utf8)
                 .toArray(ByteString[]::new));
         assertThat(
-                fixture.guard.decidingKeys(Places.LEASE, fixture.auth.state(), new Caller("u", 1)))
+                fixture.access.decidingKeys(Places.LEASE, fixture.auth.state(), new Caller("u", 1)))
                 .containsExactly(utf8("own/1"), utf8("w1"), utf8("y"));
     }
 
@@ -503,7 +470,7 @@ final class AccessGuardTest {
     @Test
     void eachRequestOfAStreamIsChecked() {
         FakeCall<Message, Message> call = cast(new FakeCall<>(LeaseGrpc.getLeaseGrantMethod()));
-        ServerCall.Listener<Message> listener = fixture.guard.interceptCall(call, asUser(), call);
+        ServerCall.Listener<Message> listener = call.enter(fixture.door, asUser());
         Message request = LeaseGrantRequest.newBuilder().setTTL(1).build();
         listener.onMessage(request);
         fixture.tokens.sessionsEnded("u");
@@ -626,13 +593,13 @@ final class AccessGuardTest {
         }
     }
 
-    @SuppressWarnings("unchecked") // The guard does not depend on the types of messages.
+    @SuppressWarnings("unchecked") // The front door does not depend on the types of messages.
     private static <A, B> FakeCall<Message, Message> cast(FakeCall<A, B> call) {
         return (FakeCall<Message, Message>) (FakeCall<?, ?>) call;
     }
 
     private Metadata asUser() {
-        return GuardFixture.headers(fixture.token("u"));
+        return AccessFixture.headers(fixture.token("u"));
     }
 
     private static ByteString utf8(String text) {

@@ -20,6 +20,10 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
+import io.jangada.server.admission.internal.CallPermit;
+import io.jangada.server.admission.internal.FakeCall;
+import io.jangada.server.admission.internal.FakeMember;
+import io.jangada.server.admission.internal.FrontDoor;
 import io.jangada.server.error.EtcdError;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,12 +33,12 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * A guard on a store in memory, in virtual time, with authentication enabled.
+ * A front door that checks permissions, on a store in memory, in virtual time, with authentication enabled.
  *
  * <p>The role of user {@code u} may read [b, f) by two adjacent grants, write [w, x), and read and write {@code rw} and all keys that begin
  * with {@code own/}. User {@code o} has a role for other keys. The user root may do everything.
  */
-final class GuardFixture implements AutoCloseable, Barrier {
+final class AccessFixture implements AutoCloseable, Barrier {
     static final Duration TTL = Duration.ofMinutes(5);
     static final Metadata.Key<String> TOKEN = Metadata.Key.of("token",
             Metadata.ASCII_STRING_MARSHALLER);
@@ -42,7 +46,8 @@ final class GuardFixture implements AutoCloseable, Barrier {
     final MvccStore store = MvccStore.open(new MemoryBackend());
     final AuthStore auth = new AuthStore();
     final SimpleTokens tokens;
-    final AccessGuard guard;
+    final AccessControl access;
+    final FrontDoor door;
     final List<Runnable> waiting = new ArrayList<>();
     final List<Consumer<EtcdError>> failing = new ArrayList<>();
     Optional<String> commonName = Optional.empty();
@@ -51,10 +56,11 @@ final class GuardFixture implements AutoCloseable, Barrier {
     long nowNanos;
     long index = 1;
 
-    GuardFixture() {
+    AccessFixture() {
         tokens = new SimpleTokens(TTL, () -> nowNanos, () -> index, new SplittableRandom(1));
         auth.observe(tokens);
-        guard = new AccessGuard(auth, store, tokens, this, call -> commonName);
+        access = new AccessControl(auth, store, tokens, this);
+        door = new FakeMember().door(CallPermit.source(access, _ -> this, _ -> commonName));
         try (ReadView view = store.view()) {
             auth.recover(view);
         }
@@ -146,11 +152,11 @@ final class GuardFixture implements AutoCloseable, Barrier {
     }
 
     /** A call of {@code method} whose {@code request} has completely arrived. */
-    @SuppressWarnings({"unchecked", "deprecation"}) // The caller passes a request that fits the method.
+    @SuppressWarnings("unchecked") // The caller passes a request that fits the method.
     <B> FakeCall<Message, B> call(MethodDescriptor<?, ?> method, Message request,
             Metadata headers) {
         FakeCall<Message, B> call = new FakeCall<>((MethodDescriptor<Message, B>) method);
-        ServerCall.Listener<Message> listener = guard.interceptCall(call, headers, call);
+        ServerCall.Listener<Message> listener = call.enter(door, headers);
         listener.onMessage(request);
         listener.onHalfClose();
         return call;
