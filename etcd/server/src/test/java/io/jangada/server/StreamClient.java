@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The client of a stream, as its service sees it. It remembers the answers and how many requests it may send. */
-public final class StreamClient<T> extends ServerCallStreamObserver<T>
-        implements
-            RequestContext.Carrier {
+public final class StreamClient<T> extends ServerCallStreamObserver<T> {
     private final RequestContext context;
     private final List<T> told = new ArrayList<>();
     private int requested;
@@ -33,7 +31,7 @@ public final class StreamClient<T> extends ServerCallStreamObserver<T>
         this.context = context;
     }
 
-    @Override
+    /** The context of this client's call. */
     public RequestContext context() {
         return context;
     }

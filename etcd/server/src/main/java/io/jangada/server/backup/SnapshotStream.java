@@ -54,11 +54,11 @@ final class SnapshotStream {
      *
      * @param all learns when the backup is over
      */
-    SnapshotStream(SnapshotStreams all, ServerCallStreamObserver<SnapshotResponse> out) {
+    SnapshotStream(SnapshotStreams all, RequestContext context, ServerCallStreamObserver<SnapshotResponse> out) {
         this.all = all;
         this.out = out;
-        this.ticket = RequestContext.of(out).ticket();
-        this.transport = Objects.requireNonNull(RequestContext.of(out).transport());
+        this.ticket = context.ticket();
+        this.transport = Objects.requireNonNull(context.transport());
         Duration stallTimeout = all.member().config().limits().stallTimeout();
         this.stallNanos = stallTimeout.compareTo(Duration.ZERO) > 0
                 ? stallTimeout.toNanos()

@@ -3,6 +3,7 @@ package io.jangada.server.backup;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcd.SnapshotResponse;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayDeque;
@@ -42,8 +43,8 @@ public final class SnapshotStreams implements AutoCloseable {
     }
 
     /** Starts a backup when it is its turn. Must be called while the call starts. Does not block. */
-    public void start(ServerCallStreamObserver<SnapshotResponse> out) {
-        SnapshotStream added = new SnapshotStream(this, out);
+    public void start(RequestContext context, ServerCallStreamObserver<SnapshotResponse> out) {
+        SnapshotStream added = new SnapshotStream(this, context, out);
         added.start();
         if (!admit(added)) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());

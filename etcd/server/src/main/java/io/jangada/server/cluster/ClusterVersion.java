@@ -11,6 +11,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.AppliedRecord;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.time.TimerGrid;
 import io.jangada.server.member.LocalMember;
@@ -123,7 +124,7 @@ public final class ClusterVersion {
         int stored = stored();
         boolean decides = status.isLeader() || stored == AppliedRecord.UNKNOWN_VERSION;
         if (decides && lowest.getAsInt() > stored) {
-            member.readIndex(member.loop(), () -> maybeRaise(this::start, this::start),
+            member.readIndex(RequestContext.NONE, member.loop(), () -> maybeRaise(this::start, this::start),
                     refusal -> start());
         } else {
             start();

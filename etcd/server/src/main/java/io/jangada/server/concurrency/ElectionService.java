@@ -6,7 +6,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.election.CampaignRequest;
 import io.jangada.api.election.CampaignResponse;
-import io.jangada.api.election.ElectionGrpc;
 import io.jangada.api.election.LeaderKey;
 import io.jangada.api.election.LeaderRequest;
 import io.jangada.api.election.LeaderResponse;
@@ -15,6 +14,7 @@ import io.jangada.api.election.ProclaimResponse;
 import io.jangada.api.election.ResignRequest;
 import io.jangada.api.election.ResignResponse;
 import io.jangada.api.etcd.TxnResponse;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * The Election service. The client with the first key in a queue is the leader (etcd: v3election). etcd's clients that campaign without
  * this service use the same queues.
  */
-public final class ElectionService extends ElectionGrpc.ElectionImplBase {
+public final class ElectionService {
     private static final Status NO_LEADER = Status.UNKNOWN
             .withDescription("election: no leader");
     private static final Status NOT_LEADER = Status.UNKNOWN
@@ -38,9 +38,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         this.queues = queues;
     }
 
-    @Override
-    public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> out) {
-        LocalKv here = queues.servicesFor(out);
+    public void campaign(RequestContext context, CampaignRequest request, ServerCallStreamObserver<CampaignResponse> out) {
+        LocalKv here = queues.servicesFor(context);
         new Waiting<>(queues, here, Queues.prefix(request.getName()),
                 (taken, found) -> CampaignResponse.newBuilder()
                         .setHeader(taken.answer().getHeader())
@@ -49,19 +48,18 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                                 .setLease(taken.lease()))
                         .build(),
                 EtcdError.LEASE_NOT_FOUND.status(),
-                (ServerCallStreamObserver<CampaignResponse>) out)
+                out)
                 .begin(Queues.enter(here, request.getName(), request.getLease(),
                         request.getValue()));
     }
 
-    @Override
-    public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> out) {
+    public void proclaim(RequestContext context, ProclaimRequest request, StreamObserver<ProclaimResponse> out) {
         if (!request.hasLeader()) {
             out.onError(NO_LEADER_KEY.asRuntimeException());
             return;
         }
         LeaderKey leader = request.getLeader();
-        answer(Queues.proclaim(queues.servicesFor(out), leader.getKey(), leader.getRev(),
+        answer(Queues.proclaim(queues.servicesFor(context), leader.getKey(), leader.getRev(),
                 leader.getLease(),
                 request.getValue()), out, said -> {
                     if (said.getSucceeded()) {
@@ -74,14 +72,13 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 });
     }
 
-    @Override
-    public void resign(ResignRequest request, StreamObserver<ResignResponse> out) {
+    public void resign(RequestContext context, ResignRequest request, StreamObserver<ResignResponse> out) {
         if (!request.hasLeader()) {
             out.onError(NO_LEADER_KEY.asRuntimeException());
             return;
         }
         LeaderKey leader = request.getLeader();
-        answer(Queues.leave(queues.servicesFor(out), leader.getKey(), leader.getRev()), out,
+        answer(Queues.leave(queues.servicesFor(context), leader.getKey(), leader.getRev()), out,
                 left -> {
                     out.onNext(ResignResponse.newBuilder().setHeader(left.getHeader()).build());
                     out.onCompleted();
@@ -99,9 +96,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         });
     }
 
-    @Override
-    public void leader(LeaderRequest request, StreamObserver<LeaderResponse> out) {
-        var ignored = queues.servicesFor(out).range(Queues.first(request.getName()))
+    public void leader(RequestContext context, LeaderRequest request, ServerCallStreamObserver<LeaderResponse> out) {
+        var ignored = queues.servicesFor(context).range(Queues.first(request.getName()))
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
                         out.onError(Waiting.cause(failure));
@@ -115,9 +111,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 });
     }
 
-    @Override
-    public void observe(LeaderRequest request, StreamObserver<LeaderResponse> out) {
-        new Observation(queues, request.getName(),
-                (ServerCallStreamObserver<LeaderResponse>) out).begin();
+    public void observe(RequestContext context, LeaderRequest request, ServerCallStreamObserver<LeaderResponse> out) {
+        new Observation(queues, context, request.getName(),
+                out).begin();
     }
 }

@@ -26,29 +26,28 @@ import java.util.function.Consumer;
 record LocalKv(RequestContext context, KvService kv, LeaseService leases) {
 
     CompletableFuture<TxnResponse> txn(TxnRequest request) {
-        return call(out -> kv.txn(request, out));
+        return call(out -> kv.txn(context, request, out));
     }
 
     CompletableFuture<RangeResponse> range(RangeRequest request) {
-        return call(out -> kv.range(request, out));
+        return call(out -> kv.range(context, request, out));
     }
 
     CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
-        return call(out -> kv.deleteRange(request, out));
+        return call(out -> kv.deleteRange(context, request, out));
     }
 
     CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
-        return call(out -> leases.leaseGrant(request, out));
+        return call(out -> leases.leaseGrant(context, request, out));
     }
 
     private <T> CompletableFuture<T> call(Consumer<StreamObserver<T>> method) {
         CompletableFuture<T> future = new CompletableFuture<>();
-        method.accept(new Result<>(context, future));
+        method.accept(new Result<>(future));
         return future;
     }
 
-    private record Result<T>(RequestContext context,
-            CompletableFuture<T> future) implements StreamObserver<T>, RequestContext.Carrier {
+    private record Result<T>(CompletableFuture<T> future) implements StreamObserver<T> {
         @Override
         public void onNext(T answer) {
             future.complete(answer);

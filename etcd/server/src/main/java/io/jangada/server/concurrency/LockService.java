@@ -6,17 +6,17 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.DeleteRangeRequest;
-import io.jangada.api.lock.LockGrpc;
 import io.jangada.api.lock.LockRequest;
 import io.jangada.api.lock.LockResponse;
 import io.jangada.api.lock.UnlockRequest;
 import io.jangada.api.lock.UnlockResponse;
+import io.jangada.server.call.internal.RequestContext;
 
 /**
  * The Lock service. The client with the first key in a queue holds the lock (etcd: v3lock). etcd's clients that lock without this service
  * use the same queues.
  */
-public final class LockService extends LockGrpc.LockImplBase {
+public final class LockService {
     private static final Status EXPIRED = Status.UNKNOWN
             .withDescription("mutex: session is expired");
 
@@ -27,20 +27,18 @@ public final class LockService extends LockGrpc.LockImplBase {
         this.queues = queues;
     }
 
-    @Override
-    public void lock(LockRequest request, StreamObserver<LockResponse> out) {
-        LocalKv here = queues.servicesFor(out);
+    public void lock(RequestContext context, LockRequest request, ServerCallStreamObserver<LockResponse> out) {
+        LocalKv here = queues.servicesFor(context);
         new Waiting<>(queues, here, Queues.prefix(request.getName()),
                 (place, found) -> LockResponse.newBuilder().setHeader(found.getHeader())
                         .setKey(place.key()).build(),
-                EXPIRED, (ServerCallStreamObserver<LockResponse>) out)
+                EXPIRED, out)
                 .begin(Queues.enter(here, request.getName(), request.getLease(),
                         ByteString.EMPTY));
     }
 
-    @Override
-    public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> out) {
-        var ignored = queues.servicesFor(out)
+    public void unlock(RequestContext context, UnlockRequest request, StreamObserver<UnlockResponse> out) {
+        var ignored = queues.servicesFor(context)
                 .delete(DeleteRangeRequest.newBuilder().setKey(request.getKey()).build())
                 .whenComplete((deleted, failure) -> {
                     if (failure != null) {

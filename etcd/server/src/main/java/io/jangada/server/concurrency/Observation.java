@@ -45,15 +45,15 @@ final class Observation {
     private boolean over;
 
     /** Must be called while the call starts. */
-    Observation(QueueAccess queues, ByteString name,
+    Observation(QueueAccess queues, RequestContext context, ByteString name,
             ServerCallStreamObserver<LeaderResponse> out) {
         this.member = queues.member();
         this.hub = queues.hub();
         this.loop = queues.watchLoop();
-        this.kv = queues.servicesFor(out);
+        this.kv = queues.servicesFor(context);
         this.name = name;
         this.out = out;
-        this.ticket = RequestContext.of(out).ticket();
+        this.ticket = context.ticket();
         out.setOnReadyHandler(() -> loop.execute(() -> {
             if (watch != null) {
                 watch.resume();

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.concurrency;
 
-import io.grpc.stub.StreamObserver;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.auth.AccessControl;
@@ -23,8 +22,8 @@ import io.jangada.server.member.LocalMember;
 public record QueueAccess(LocalMember member, WatchHub hub, EventLoop watchLoop, KvService kv,
         LeaseService leases, AccessControl access) {
 
-    /** The member's services on behalf of the call that {@code out} answers. */
-    LocalKv servicesFor(StreamObserver<?> out) {
-        return new LocalKv(RequestContext.of(out), kv, leases);
+    /** The member's services on behalf of the call with {@code context}. */
+    LocalKv servicesFor(RequestContext context) {
+        return new LocalKv(context, kv, leases);
     }
 }

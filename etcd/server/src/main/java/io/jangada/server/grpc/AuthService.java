@@ -12,7 +12,6 @@ import io.jangada.api.etcd.AuthDisableRequest;
 import io.jangada.api.etcd.AuthDisableResponse;
 import io.jangada.api.etcd.AuthEnableRequest;
 import io.jangada.api.etcd.AuthEnableResponse;
-import io.jangada.api.etcd.AuthGrpc;
 import io.jangada.api.etcd.AuthRoleAddRequest;
 import io.jangada.api.etcd.AuthRoleAddResponse;
 import io.jangada.api.etcd.AuthRoleDeleteRequest;
@@ -52,11 +51,10 @@ import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.Unary;
 import io.jangada.server.services.internal.Unexpected;
-import io.jangada.server.services.internal.writes.CallProposal;
 import java.util.function.Consumer;
 
 /** The Auth service. Changes of users and roles go through the log, with password hashes instead of passwords. Reads are linearizable. */
-public final class AuthService extends AuthGrpc.AuthImplBase {
+public final class AuthService {
     private static final Permission EVERYTHING = Permission.newBuilder()
             .setPermType(Permission.Type.READWRITE)
             .setRangeEnd(ByteString.copyFrom(new byte[]{0})).build();
@@ -75,93 +73,80 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         this.authentication = authentication;
     }
 
-    @Override
-    public void authenticate(AuthenticateRequest request,
+    public void authenticate(RequestContext context, AuthenticateRequest request,
             StreamObserver<AuthenticateResponse> out) {
-        authentication.authenticate(request, out);
+        authentication.authenticate(context, request, out);
     }
 
-    @Override
-    public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> out) {
-        read(out, state -> answer(out, AuthStatusResponse.newBuilder().setEnabled(state.enabled())
+    public void authStatus(RequestContext context, AuthStatusRequest request, StreamObserver<AuthStatusResponse> out) {
+        read(context, out, state -> answer(out, AuthStatusResponse.newBuilder().setEnabled(state.enabled())
                 .setAuthRevision(state.revision()).build()));
     }
 
-    @Override
-    public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> out) {
-        propose(InternalRaftRequest.newBuilder().setAuthEnable(request), out);
+    public void authEnable(RequestContext context, AuthEnableRequest request, StreamObserver<AuthEnableResponse> out) {
+        propose(context, InternalRaftRequest.newBuilder().setAuthEnable(request), out);
     }
 
-    @Override
-    public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> out) {
-        propose(InternalRaftRequest.newBuilder().setAuthDisable(request), out);
+    public void authDisable(RequestContext context, AuthDisableRequest request, StreamObserver<AuthDisableResponse> out) {
+        propose(context, InternalRaftRequest.newBuilder().setAuthDisable(request), out);
     }
 
-    @Override
-    public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> out) {
+    public void userAdd(RequestContext context, AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> out) {
         AuthUserAddRequest.Builder entry = request.toBuilder().clearPassword()
                 .clearHashedPassword();
         if (request.getName().isEmpty()) {
             out.onError(EtcdError.USER_EMPTY.exception());
         } else if (request.getOptions().getNoPassword()) {
-            propose(InternalRaftRequest.newBuilder().setAuthUserAdd(entry), out);
+            propose(context, InternalRaftRequest.newBuilder().setAuthUserAdd(entry), out);
         } else {
-            hash(request.getPassword(), out, (hash, call) -> propose(call,
+            hash(request.getPassword(), out, hash -> propose(context,
                     InternalRaftRequest.newBuilder()
                             .setAuthUserAdd(entry.setHashedPassword(hash)),
                     out));
         }
     }
 
-    @Override
-    public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> out) {
-        read(out, state -> state.user(request.getName()).ifPresentOrElse(
+    public void userGet(RequestContext context, AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> out) {
+        read(context, out, state -> state.user(request.getName()).ifPresentOrElse(
                 user -> answer(out,
                         AuthUserGetResponse.newBuilder().addAllRoles(user.getRolesList()).build()),
                 () -> out.onError(EtcdError.USER_NOT_FOUND.exception())));
     }
 
-    @Override
-    public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> out) {
-        read(out, state -> answer(out,
+    public void userList(RequestContext context, AuthUserListRequest request, StreamObserver<AuthUserListResponse> out) {
+        read(context, out, state -> answer(out,
                 AuthUserListResponse.newBuilder().addAllUsers(state.users().keySet()).build()));
     }
 
-    @Override
-    public void userDelete(AuthUserDeleteRequest request,
+    public void userDelete(RequestContext context, AuthUserDeleteRequest request,
             StreamObserver<AuthUserDeleteResponse> out) {
-        propose(InternalRaftRequest.newBuilder().setAuthUserDelete(request), out);
+        propose(context, InternalRaftRequest.newBuilder().setAuthUserDelete(request), out);
     }
 
-    @Override
-    public void userChangePassword(AuthUserChangePasswordRequest request,
+    public void userChangePassword(RequestContext context, AuthUserChangePasswordRequest request,
             StreamObserver<AuthUserChangePasswordResponse> out) {
-        hash(request.getPassword(), out, (hash, call) -> propose(call,
+        hash(request.getPassword(), out, hash -> propose(context,
                 InternalRaftRequest.newBuilder().setAuthUserChangePassword(
                         request.toBuilder().clearPassword().setHashedPassword(hash)),
                 out));
     }
 
-    @Override
-    public void userGrantRole(AuthUserGrantRoleRequest request,
+    public void userGrantRole(RequestContext context, AuthUserGrantRoleRequest request,
             StreamObserver<AuthUserGrantRoleResponse> out) {
-        propose(InternalRaftRequest.newBuilder().setAuthUserGrantRole(request), out);
+        propose(context, InternalRaftRequest.newBuilder().setAuthUserGrantRole(request), out);
     }
 
-    @Override
-    public void userRevokeRole(AuthUserRevokeRoleRequest request,
+    public void userRevokeRole(RequestContext context, AuthUserRevokeRoleRequest request,
             StreamObserver<AuthUserRevokeRoleResponse> out) {
-        propose(InternalRaftRequest.newBuilder().setAuthUserRevokeRole(request), out);
+        propose(context, InternalRaftRequest.newBuilder().setAuthUserRevokeRole(request), out);
     }
 
-    @Override
-    public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> out) {
-        propose(InternalRaftRequest.newBuilder().setAuthRoleAdd(request), out);
+    public void roleAdd(RequestContext context, AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> out) {
+        propose(context, InternalRaftRequest.newBuilder().setAuthRoleAdd(request), out);
     }
 
-    @Override
-    public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> out) {
-        read(out, state -> {
+    public void roleGet(RequestContext context, AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> out) {
+        read(context, out, state -> {
             Role role = state.roles().get(request.getRole());
             if (role == null) {
                 out.onError(EtcdError.ROLE_NOT_FOUND.exception());
@@ -174,61 +159,45 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         });
     }
 
-    @Override
-    public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> out) {
-        read(out, state -> answer(out,
+    public void roleList(RequestContext context, AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> out) {
+        read(context, out, state -> answer(out,
                 AuthRoleListResponse.newBuilder().addAllRoles(state.roles().keySet()).build()));
     }
 
-    @Override
-    public void roleDelete(AuthRoleDeleteRequest request,
+    public void roleDelete(RequestContext context, AuthRoleDeleteRequest request,
             StreamObserver<AuthRoleDeleteResponse> out) {
-        propose(InternalRaftRequest.newBuilder().setAuthRoleDelete(request), out);
+        propose(context, InternalRaftRequest.newBuilder().setAuthRoleDelete(request), out);
     }
 
-    @Override
-    public void roleGrantPermission(AuthRoleGrantPermissionRequest request,
+    public void roleGrantPermission(RequestContext context, AuthRoleGrantPermissionRequest request,
             StreamObserver<AuthRoleGrantPermissionResponse> out) {
-        propose(InternalRaftRequest.newBuilder().setAuthRoleGrantPermission(request), out);
+        propose(context, InternalRaftRequest.newBuilder().setAuthRoleGrantPermission(request), out);
     }
 
-    @Override
-    public void roleRevokePermission(AuthRoleRevokePermissionRequest request,
+    public void roleRevokePermission(RequestContext context, AuthRoleRevokePermissionRequest request,
             StreamObserver<AuthRoleRevokePermissionResponse> out) {
-        propose(InternalRaftRequest.newBuilder().setAuthRoleRevokePermission(request), out);
+        propose(context, InternalRaftRequest.newBuilder().setAuthRoleRevokePermission(request), out);
     }
 
-    /** Continues with the hash of a password, for the call that has sent the password. */
-    @FunctionalInterface
-    private interface Hashed {
-        void with(String hash, RequestContext call);
-    }
-
-    private void hash(String password, StreamObserver<?> out, Hashed then) {
-        RequestContext call = RequestContext.of(out);
+    private void hash(String password, StreamObserver<?> out, Consumer<String> then) {
         if (!Passwords.fits(password)) {
             out.onError(EtcdError.PASSWORD_TOO_LONG.exception());
-        } else if (!passwords.hash(password, hash -> then.with(hash, call),
+        } else if (!passwords.hash(password, then,
                 () -> Unexpected.answerInternal(out))) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
         }
     }
 
-    private <T extends Message> void propose(InternalRaftRequest.Builder request,
-            StreamObserver<T> out) {
-        propose(RequestContext.of(out), request, out);
-    }
-
     @SuppressWarnings("unchecked") // The applier answers each request with its own response.
-    private <T extends Message> void propose(RequestContext call,
+    private <T extends Message> void propose(RequestContext context,
             InternalRaftRequest.Builder request,
             StreamObserver<T> out) {
-        CallProposal.begin(member, call, request.build(), new Unary<T>(out,
+        member.propose(context, request.build(), new Unary<T>(out,
                 (applied, revision) -> (T) withHeader((Message) applied, revision)));
     }
 
-    private void read(StreamObserver<?> out, Consumer<AuthState> answer) {
-        member.readIndex(RequestContext.of(out).carriedBy(() -> answer.accept(auth.state())),
+    private void read(RequestContext context, StreamObserver<?> out, Consumer<AuthState> answer) {
+        member.readIndex(context, () -> answer.accept(auth.state()),
                 error -> out.onError(error.exception()));
     }
 

@@ -20,7 +20,6 @@ import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.Unexpected;
-import io.jangada.server.services.internal.writes.CallProposal;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,15 +38,6 @@ public final class Authentication {
     private final Passwords passwords;
     private final Tokens tokens;
 
-    /** Receives a new token. One of the methods is called, once. */
-    interface Answer {
-        /** The token is valid; the store is at {@code revision}. */
-        void given(String token, long revision);
-
-        /** There is no token: {@code error} says why. */
-        void failed(EtcdError error);
-    }
-
     /** Authenticates the clients of {@code member}. */
     public Authentication(LocalMember member, AuthStore auth, Passwords passwords,
             Tokens tokens) {
@@ -57,9 +47,8 @@ public final class Authentication {
         this.tokens = tokens;
     }
 
-    void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
-        RequestContext call = RequestContext.of(out);
-        member.readIndex(call.carriedBy(() -> check(request, call, out, ATTEMPTS)),
+    void authenticate(RequestContext call, AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
+        member.readIndex(call, () -> check(request, call, out, ATTEMPTS),
                 error -> out.onError(error.exception()));
     }
 
@@ -102,39 +91,39 @@ public final class Authentication {
         out.onError(error.exception());
     }
 
-    private void give(RequestContext call, String user, long checkedRevision, Answer answer) {
+    private void give(RequestContext call, String user, long checkedRevision, Reply reply) {
         switch (tokens) {
             case JwtTokens jwt -> jwt.give(user, checkedRevision).ifPresentOrElse(
-                    token -> answer.given(token, member.store().revision()),
-                    () -> answer.failed(EtcdError.VERIFY_ONLY_KEY));
+                    token -> reply.given(token, member.store().revision()),
+                    () -> reply.failed(EtcdError.VERIFY_ONLY_KEY));
             case SimpleTokens simple ->
-                propose(call, user, checkedRevision, simple.letters(), answer);
+                propose(call, user, checkedRevision, simple.letters(), reply);
         }
     }
 
     private void propose(RequestContext call, String user, long checkedRevision, String letters,
-            Answer answer) {
+            Reply reply) {
         InternalRaftRequest entry = InternalRaftRequest.newBuilder()
                 .setAuthenticate(InternalAuthenticateRequest.newBuilder().setName(user)
                         .setSimpleToken(SimpleTokens.digest(letters)))
                 .build();
-        member.propose(new Caller("", checkedRevision), entry,
-                new CallProposal(call, new LocalMember.Answer() {
+        member.propose(new Caller("", checkedRevision), call.timing(), entry,
+                new LocalMember.Answer() {
                     @Override
                     public void done(MessageLite response, long revision) {
                         String index = ((AuthenticateResponse) response).getToken();
-                        answer.given(letters + "." + index, revision);
+                        reply.given(letters + "." + index, revision);
                     }
 
                     @Override
                     public void failed(EtcdError error) {
-                        answer.failed(error);
+                        reply.failed(error);
                     }
-                }));
+                });
     }
 
     /** The answer to a client whose password is correct. */
-    private final class Reply implements Answer {
+    private final class Reply {
         private final AuthenticateRequest request;
         private final RequestContext call;
         private final StreamObserver<AuthenticateResponse> out;
@@ -148,15 +137,13 @@ public final class Authentication {
             this.attempts = attempts;
         }
 
-        @Override
-        public void given(String token, long revision) {
+        void given(String token, long revision) {
             out.onNext(AuthenticateResponse.newBuilder().setHeader(member.header(revision))
                     .setToken(token).build());
             out.onCompleted();
         }
 
-        @Override
-        public void failed(EtcdError error) {
+        void failed(EtcdError error) {
             if (error == EtcdError.AUTH_OLD_REVISION && attempts > 1) {
                 check(request, call, out, attempts - 1);
             } else {

@@ -2,7 +2,6 @@
 package io.jangada.server.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.MemberAddRequest;
 import io.jangada.api.etcd.MemberAddResponse;
@@ -32,7 +31,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** The Cluster service. It passes changes to the leader, which knows the members that are running. */
-public final class ClusterService extends ClusterGrpc.ClusterImplBase {
+public final class ClusterService {
     private final LocalMember member;
     private final InstantSource clock;
     private final LeaderCalls leader;
@@ -48,11 +47,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         this.leader = leader;
     }
 
-    @Override
-    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> out) {
+    public void memberList(RequestContext context, MemberListRequest request, StreamObserver<MemberListResponse> out) {
         if (request.getLinearizable()) {
             member.readIndex(
-                    RequestContext.of(out).carriedBy(Unexpected.guarded(() -> list(out), out)),
+                    context, Unexpected.guarded(() -> list(out), out),
                     error -> out.onError(error.exception()));
         } else {
             list(out);
@@ -71,8 +69,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         }
     }
 
-    @Override
-    public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> out) {
+    public void memberAdd(RequestContext context, MemberAddRequest request, StreamObserver<MemberAddResponse> out) {
         if (!KvService.passes(out, () -> PeerUrls.parse(request.getPeerURLsList()))) {
             return;
         }
@@ -88,16 +85,14 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .build());
     }
 
-    @Override
-    public void memberRemove(MemberRemoveRequest request,
+    public void memberRemove(RequestContext context, MemberRemoveRequest request,
             StreamObserver<MemberRemoveResponse> out) {
         change(new ClusterChange.Remove(request.getID()), out,
                 members -> MemberRemoveResponse.newBuilder().setHeader(header())
                         .addAllMembers(members).build());
     }
 
-    @Override
-    public void memberUpdate(MemberUpdateRequest request,
+    public void memberUpdate(RequestContext context, MemberUpdateRequest request,
             StreamObserver<MemberUpdateResponse> out) {
         if (!KvService.passes(out, () -> PeerUrls.parse(request.getPeerURLsList()))) {
             return;
@@ -108,8 +103,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .addAllMembers(members).build());
     }
 
-    @Override
-    public void memberPromote(MemberPromoteRequest request,
+    public void memberPromote(RequestContext context, MemberPromoteRequest request,
             StreamObserver<MemberPromoteResponse> out) {
         change(new ClusterChange.Promote(request.getID()), out,
                 members -> MemberPromoteResponse.newBuilder().setHeader(header())

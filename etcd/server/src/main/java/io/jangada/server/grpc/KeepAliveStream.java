@@ -5,14 +5,13 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseKeepAliveResponse;
-import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.internal.scheduler.Turn;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
-import io.jangada.server.leader.LeaderQuestion;
 import io.jangada.server.member.LocalMember;
 import java.util.ArrayDeque;
 import java.util.OptionalLong;
@@ -54,12 +53,12 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private boolean ended;
 
     /** Must be called while the call starts. */
-    KeepAliveStream(LocalMember member, LeaderCalls leader,
+    KeepAliveStream(LocalMember member, LeaderCalls leader, Ticket ticket,
             ServerCallStreamObserver<LeaseKeepAliveResponse> out) {
         this.member = member;
         this.leader = leader;
         this.out = out;
-        this.ticket = RequestContext.of(out).ticket();
+        this.ticket = ticket;
         out.setOnCancelHandler(() -> member.loop().execute(() -> ended = true));
         out.setOnReadyThreshold(READY_BYTES);
         out.setOnReadyHandler(() -> member.loop().execute(this::requestMore));
@@ -71,9 +70,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     public void onNext(LeaseKeepAliveRequest request) {
         // Read before the renewal: by the time of its answer, the store may have applied a later revocation (etcd: leaseKeepAlive).
         long revision = member.store().revision();
-        Runnable ask = RequestContext.keepAmbient(out,
-                () -> leader.ask(new LeaderQuestion.Renew(request.getID()),
-                        answer -> renewed(request.getID(), revision, answer)));
+        Runnable ask = () -> leader.ask(new ServerQuestion.RenewLease(request.getID()),
+                answer -> renewed(request.getID(), revision, answer));
         member.loop().execute(() -> {
             waiting.add(ask);
             askLeader();

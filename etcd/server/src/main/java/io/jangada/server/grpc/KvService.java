@@ -6,7 +6,6 @@ import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.CompactionResponse;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.DeleteRangeResponse;
-import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
 import io.jangada.api.etcd.RangeRequest;
@@ -17,6 +16,7 @@ import io.jangada.api.etcd.TxnResponse;
 import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.apply.TxnReader;
 import io.jangada.server.auth.AccessControl;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.kv.KvCheck;
 import io.jangada.server.services.internal.kv.KvReads;
@@ -26,7 +26,7 @@ import io.jangada.server.services.internal.turns.ScheduledCall;
 import io.netty.util.concurrent.EventExecutor;
 
 /** The KV service. It checks each request, and passes it on as a read or as a write. */
-public final class KvService extends KVGrpc.KVImplBase {
+public final class KvService {
     private final LocalMember member;
     private final Quota quota;
     private final Iterable<EventExecutor> loops;
@@ -43,44 +43,39 @@ public final class KvService extends KVGrpc.KVImplBase {
         this.writes = new KvWrites(member, ranges::send, access);
     }
 
-    @Override
-    public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
+    public void range(RequestContext context, RangeRequest request, StreamObserver<RangeResponse> out) {
         if (passes(out, () -> KvCheck.check(request))) {
-            reads.range(request, call(out));
+            reads.range(request, call(context, out));
         }
     }
 
-    @Override
-    public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> out) {
+    public void rangeStream(RequestContext context, RangeRequest request, StreamObserver<RangeStreamResponse> out) {
         if (!passes(out, () -> KvCheck.check(request))) {
             return;
         }
         if (RangeStream.isSupported(request)) {
-            reads.stream(request, call(out));
+            reads.stream(request, call(context, out));
         } else {
             out.onError(RangeStream.unsupported().asRuntimeException());
         }
     }
 
-    @Override
-    public void put(PutRequest request, StreamObserver<PutResponse> out) {
+    public void put(RequestContext context, PutRequest request, StreamObserver<PutResponse> out) {
         if (passes(out, () -> {
             KvCheck.check(request);
             quota.check(Quota.bytes(request));
         })) {
-            writes.put(request, call(out));
+            writes.put(request, call(context, out));
         }
     }
 
-    @Override
-    public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
+    public void deleteRange(RequestContext context, DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
         if (passes(out, () -> KvCheck.check(request))) {
-            writes.delete(request, call(out));
+            writes.delete(request, call(context, out));
         }
     }
 
-    @Override
-    public void txn(TxnRequest request, StreamObserver<TxnResponse> out) {
+    public void txn(RequestContext context, TxnRequest request, StreamObserver<TxnResponse> out) {
         if (!passes(out, () -> {
             KvCheck.check(request, member.config().maxTxnOps());
             quota.check(Quota.bytes(request));
@@ -88,19 +83,18 @@ public final class KvService extends KVGrpc.KVImplBase {
             return;
         }
         if (TxnReader.isReadOnly(request)) {
-            reads.txn(request, call(out));
+            reads.txn(request, call(context, out));
         } else {
-            writes.txn(request, call(out));
+            writes.txn(request, call(context, out));
         }
     }
 
-    @Override
-    public void compact(CompactionRequest request, StreamObserver<CompactionResponse> out) {
-        writes.compact(request, out);
+    public void compact(RequestContext context, CompactionRequest request, StreamObserver<CompactionResponse> out) {
+        writes.compact(context, request, out);
     }
 
-    private <T> ScheduledCall<T> call(StreamObserver<T> out) {
-        return ScheduledCall.of(member, loops, out);
+    private <T> ScheduledCall<T> call(RequestContext context, StreamObserver<T> out) {
+        return ScheduledCall.of(member, loops, context, out);
     }
 
     static boolean passes(StreamObserver<?> out, Runnable check) {

@@ -6,7 +6,6 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.etcd.LeaseGrantResponse;
-import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.api.etcd.LeaseLeasesRequest;
@@ -18,6 +17,7 @@ import io.jangada.api.etcd.LeaseTimeToLiveRequest;
 import io.jangada.api.etcd.LeaseTimeToLiveResponse;
 import io.jangada.mvcc.Lease;
 import io.jangada.mvcc.ReadView;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /** The Lease service. Only the leader knows the remaining time of leases. */
-public final class LeaseService extends LeaseGrpc.LeaseImplBase {
+public final class LeaseService {
     private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
     /** About the memory of a response without a list, and of each element of a list. A key also needs its bytes twice. */
     private static final long ELEMENT_BYTES = 96;
@@ -67,38 +67,33 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         this.ttlSecondsMin = (millis + 999) / 1_000;
     }
 
-    @Override
-    public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> out) {
+    public void leaseGrant(RequestContext context, LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> out) {
         if (!KvService.passes(out, () -> quota.check(Quota.LEASE_BYTES))) {
             return;
         }
         long id = request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID();
         LeaseGrantRequest granted = LeaseGrantRequest.newBuilder().setID(id)
                 .setTTL(Math.max(ttlSecondsMin, request.getTTL())).build();
-        new WriteCall(waiting, ScheduledCall.of(member, out)).propose(
+        new WriteCall(waiting, ScheduledCall.of(member, context, out)).propose(
                 InternalRaftRequest.newBuilder().setLeaseGrant(granted).build(), WriteCost.ONE,
                 new Unary<>(out, (applied, revision) -> ((LeaseGrantResponse) applied).toBuilder()
                         .setHeader(member.header(revision)).build()));
     }
 
-    @Override
-    public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> out) {
-        revocations.revoke(ScheduledCall.of(member, out), request,
+    public void leaseRevoke(RequestContext context, LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> out) {
+        revocations.revoke(ScheduledCall.of(member, context, out), request,
                 new Unary<>(out, (applied, revision) -> LeaseRevokeResponse
                         .newBuilder().setHeader(member.header(revision)).build()));
     }
 
-    @Override
-    public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
-            StreamObserver<LeaseKeepAliveResponse> out) {
-        return new KeepAliveStream(member, leader,
-                (ServerCallStreamObserver<LeaseKeepAliveResponse>) out);
+    public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(RequestContext context, ServerCallStreamObserver<LeaseKeepAliveResponse> out) {
+        return new KeepAliveStream(member, leader, context.ticket(),
+                out);
     }
 
-    @Override
-    public void leaseTimeToLive(LeaseTimeToLiveRequest request,
+    public void leaseTimeToLive(RequestContext context, LeaseTimeToLiveRequest request,
             StreamObserver<LeaseTimeToLiveResponse> out) {
-        ScheduledCall<LeaseTimeToLiveResponse> call = ScheduledCall.of(member, out);
+        ScheduledCall<LeaseTimeToLiveResponse> call = ScheduledCall.of(member, context, out);
         leader.ask(new LeaderQuestion.Remaining(request.getID()), answer -> {
             switch (answer) {
                 case LeaderAnswer.Time(OptionalLong nanos) ->
@@ -138,9 +133,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         return response.build();
     }
 
-    @Override
-    public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> out) {
-        new LeaseRead<>(ScheduledCall.of(member, out),
+    public void leaseLeases(RequestContext context, LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> out) {
+        new LeaseRead<>(ScheduledCall.of(member, context, out),
                 (view, bytesMax) -> ELEMENT_BYTES * (1 + view.leaseCount(bytesMax / ELEMENT_BYTES)),
                 this::leases).begin();
     }

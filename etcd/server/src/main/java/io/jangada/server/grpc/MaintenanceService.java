@@ -17,7 +17,6 @@ import io.jangada.api.etcd.HashKVResponse;
 import io.jangada.api.etcd.HashRequest;
 import io.jangada.api.etcd.HashResponse;
 import io.jangada.api.etcd.InternalRaftRequest;
-import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.MoveLeaderRequest;
 import io.jangada.api.etcd.MoveLeaderResponse;
 import io.jangada.api.etcd.SnapshotRequest;
@@ -41,7 +40,6 @@ import io.jangada.server.services.internal.Unary;
 import io.jangada.server.services.internal.Unexpected;
 import io.jangada.server.services.internal.turns.ReaderTurn;
 import io.jangada.server.services.internal.turns.ScheduledCall;
-import io.jangada.server.services.internal.writes.CallProposal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -58,8 +56,8 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
-/** The Maintenance service. Methods that it lacks answer UNIMPLEMENTED. */
-public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
+/** The Maintenance service. */
+public final class MaintenanceService {
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+)?");
     private static final int DEFRAGMENTS_WAITING_MAX = 16;
 
@@ -85,8 +83,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         defragmenter.allowCoreThreadTimeOut(true);
     }
 
-    @Override
-    public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
+    public void status(RequestContext context, StatusRequest request, StreamObserver<StatusResponse> out) {
         RaftStatus status = member.status();
         long inUseBytes = member.store().dbSizeInUseBytes(); // Read first, so that it does not exceed the total size.
         StatusResponse.Builder response = StatusResponse.newBuilder()
@@ -113,8 +110,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     }
 
     /** Frees the space of compacted revisions, and then answers. Other requests are served meanwhile. */
-    @Override
-    public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> out) {
+    public void defragment(RequestContext context, DefragmentRequest request, StreamObserver<DefragmentResponse> out) {
         run(defragmenter, out, () -> {
             member.store().defragment();
             out.onNext(DefragmentResponse.getDefaultInstance());
@@ -122,9 +118,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         });
     }
 
-    @Override
-    public void hash(HashRequest request, StreamObserver<HashResponse> out) {
-        ReaderTurn.ask(ScheduledCall.of(member, out), Lane.LONG_READS, reader -> hashAll(out));
+    public void hash(RequestContext context, HashRequest request, StreamObserver<HashResponse> out) {
+        ReaderTurn.ask(ScheduledCall.of(member, context, out), Lane.LONG_READS, reader -> hashAll(out));
     }
 
     private void hashAll(StreamObserver<HashResponse> out) {
@@ -151,14 +146,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     }
 
     /** The whole state, as a file for etcd's tools. */
-    @Override
-    public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> out) {
-        snapshots.start((ServerCallStreamObserver<SnapshotResponse>) out);
+    public void snapshot(RequestContext context, SnapshotRequest request, ServerCallStreamObserver<SnapshotResponse> out) {
+        snapshots.start(context, out);
     }
 
-    @Override
-    public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> out) {
-        ScheduledCall<HashKVResponse> call = ScheduledCall.of(member, out);
+    public void hashKV(RequestContext context, HashKVRequest request, StreamObserver<HashKVResponse> out) {
+        ScheduledCall<HashKVResponse> call = ScheduledCall.of(member, context, out);
         var ignored = hashes.apply(request.getRevision())
                 .orElseGet(() -> CompletableFuture.failedFuture(new NoSuchElementException()))
                 .whenComplete((hash, unknown) -> {
@@ -188,9 +181,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         out.onCompleted();
     }
 
-    @Override
-    public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> out) {
-        CallProposal.begin(member, RequestContext.of(out),
+    public void alarm(RequestContext context, AlarmRequest request, StreamObserver<AlarmResponse> out) {
+        member.propose(context,
                 InternalRaftRequest.newBuilder().setAlarm(request).build(),
                 new Unary<>(out, (applied, revision) -> {
                     AlarmResponse response = (AlarmResponse) applied;
@@ -202,8 +194,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
      * Refuses every downgrade, as etcd refuses invalid ones: no older version of this server can read the data, so no target is valid. As
      * in etcd, the client may cancel a downgrade that never began.
      */
-    @Override
-    public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> out) {
+    public void downgrade(RequestContext context, DowngradeRequest request, StreamObserver<DowngradeResponse> out) {
         if (request.getAction() == DowngradeAction.CANCEL) {
             out.onNext(DowngradeResponse.newBuilder()
                     .setHeader(member.header(member.store().revision())).setVersion(Versions.API)
@@ -216,8 +207,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 : EtcdError.WRONG_DOWNGRADE_FORMAT).exception());
     }
 
-    @Override
-    public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> out) {
+    public void moveLeader(RequestContext context, MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> out) {
         RaftStatus status = member.status();
         if (!status.isLeader()) {
             out.onError(EtcdError.NOT_LEADER.exception());

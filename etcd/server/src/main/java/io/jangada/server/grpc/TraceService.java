@@ -40,8 +40,8 @@ public record TraceService(TraceStore traces, AccessControl access) implements B
                 .addMethod(LIST, Handler.unary(this::list)).build();
     }
 
-    void list(StringValue kind, StreamObserver<StringValue> out) {
-        Caller caller = RequestContext.of(out).permit().caller();
+    private void list(RequestContext context, StringValue kind, StreamObserver<StringValue> out) {
+        Caller caller = context.permit().caller();
         boolean seesAll = access.refusal(caller, kind).isEmpty();
         List<KeptTrace> all = kind.getValue().equals("recent")
                 ? traces.recent()

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.leader;
 
-import io.grpc.Context;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.RaftHost;
@@ -26,7 +25,7 @@ public final class LeaderCalls {
     /** The connection to the other members: {@link RaftHost#ask}. */
     @FunctionalInterface
     public interface Peers {
-        /** Asks {@code member}, and waits up to {@code patience}. Runs in the gRPC context of the client's call. */
+        /** Asks {@code member}, and waits up to {@code patience}. */
         CompletableFuture<AskResult> ask(long member, Bytes question, Duration patience);
     }
 
@@ -47,7 +46,6 @@ public final class LeaderCalls {
         private final LeaderQuestion question;
         private final Bytes encoded;
         private final Consumer<LeaderAnswer> answer;
-        private final Context context = Context.current();
         private final long deadlineNanos = member.nanos()
                 + member.config().requestTimeout().toNanos();
         private int attempts;
@@ -74,7 +72,7 @@ public final class LeaderCalls {
             } else if (status.leader() == 0) {
                 received(attempt, new LeaderAnswer.Again());
             } else {
-                context.run(() -> askPeer(attempt, status.leader()));
+                askPeer(attempt, status.leader());
             }
         }
 

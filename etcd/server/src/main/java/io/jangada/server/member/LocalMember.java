@@ -21,11 +21,9 @@ import io.jangada.server.call.internal.Timing;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.error.EtcdError;
-import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.RequestTrace.Way;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * This member, as the services see it. They look up its parts here, and pass proposals and linearizable reads to its Raft group.
@@ -194,20 +192,21 @@ public final class LocalMember {
                 .setRevision(revision).setRaftTerm(node.status().term()).build();
     }
 
-    /**
-     * Proposes {@code request} for {@code caller}: the caller of an earlier request, or {@link Caller#MEMBER}. Refuses it if it is too large,
-     * or if too many proposals have no result yet.
-     */
-    public void propose(Caller caller, InternalRaftRequest request, Answer answer) {
-        if (answer instanceof RequestContext.Carrier call) {
-            propose(caller, call.context().timing(), request, answer);
-        } else {
-            Timing timing = RequestContext.ambient().timing();
-            propose(caller, timing, request, RequestTracer.carry(timing.trace(), answer));
-        }
+    /** Proposes {@code request} for the caller of {@code context}, and records that in the call's timeline. */
+    public void propose(RequestContext context, InternalRaftRequest request, Answer answer) {
+        propose(context.permit().caller(), context.timing(), request, answer);
     }
 
-    private void propose(Caller caller, Timing timing, InternalRaftRequest request, Answer answer) {
+    /** Proposes {@code request} outside of a call, usually for {@link Caller#MEMBER}. */
+    public void propose(Caller caller, InternalRaftRequest request, Answer answer) {
+        propose(caller, Timing.NONE, request, answer);
+    }
+
+    /**
+     * Proposes {@code request} for {@code caller}. Without a leader it waits, up to the request timeout. Refuses the request if it is too
+     * large, or if too many proposals have no result yet.
+     */
+    public void propose(Caller caller, Timing timing, InternalRaftRequest request, Answer answer) {
         RaftStatus status = node.status();
         Backlog backlog = hasPriority(caller, request) ? withPriority : usual;
         if (backlog.isFull(status.commit() - status.applied())) {
@@ -282,21 +281,17 @@ public final class LocalMember {
 
     /** Runs {@code read} on the apply loop once the store is at least as new as this call, or {@code failed} if that is impossible. */
     public void readIndex(Runnable read, Consumer<EtcdError> failed) {
-        whenPermitted(null, read, failed);
+        readIndex(RequestContext.NONE, read, failed);
     }
 
-    /** Like {@link #readIndex(Runnable, Consumer)}, but {@code reader} runs {@code read}, which need not queue on the apply loop. */
-    public void readIndex(Executor reader, Runnable read, Consumer<EtcdError> failed) {
-        whenPermitted(reader, read, failed);
+    /** Like {@link #readIndex(Runnable, Consumer)}, and records the wait in the timeline of the call with {@code context}. */
+    public void readIndex(RequestContext context, Runnable read, Consumer<EtcdError> failed) {
+        permits.whenPermitted(context, null, read, failed);
     }
 
-    private void whenPermitted(@Nullable Executor reader, Runnable read,
+    /** The same, but {@code reader} runs {@code read}, which need not queue on the apply loop. */
+    public void readIndex(RequestContext context, Executor reader, Runnable read,
             Consumer<EtcdError> failed) {
-        if (read instanceof RequestContext.Carrier call) {
-            permits.whenPermitted(call.context(), reader, read, failed);
-        } else {
-            permits.whenPermitted(RequestContext.ambient(), reader, RequestTrace.carry(read),
-                    failed);
-        }
+        permits.whenPermitted(context, reader, read, failed);
     }
 }

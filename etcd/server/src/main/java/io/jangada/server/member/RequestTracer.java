@@ -1,12 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.member;
 
-import com.google.protobuf.MessageLite;
 import io.jangada.raftnode.Clock;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.call.internal.Timing;
-import io.jangada.server.error.EtcdError;
-import io.jangada.server.member.LocalMember.Answer;
 import io.jangada.server.trace.Moment;
 import io.jangada.server.trace.RequestTrace;
 import io.jangada.server.trace.RequestTrace.Way;
@@ -51,23 +48,6 @@ final class RequestTracer {
             late.begin(way, caller.user(), new Moment(begunNanos, ""));
             late.end(index, Moment.here(nowNanos));
             timing.becameSlow(late);
-        }
-    }
-
-    /** Wraps {@code answer}, so that it runs with {@code trace} in gRPC's context. Programs that wire the services themselves look there. */
-    static Answer carry(RequestTrace trace, Answer answer) {
-        return trace == RequestTrace.NONE ? answer : new TracedAnswer(trace, answer);
-    }
-
-    private record TracedAnswer(RequestTrace trace, Answer answer) implements Answer {
-        @Override
-        public void done(MessageLite response, long revision) {
-            trace.context().run(() -> answer.done(response, revision));
-        }
-
-        @Override
-        public void failed(EtcdError error) {
-            trace.context().run(() -> answer.failed(error));
         }
     }
 }

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.trace;
 
-import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 
@@ -24,9 +23,6 @@ public final class RequestTrace {
     /** Stands for a missing trace, and always stays empty. */
     public static final RequestTrace NONE = new RequestTrace();
 
-    private static final Context.Key<RequestTrace> KEY = Context.keyWithDefault("request-trace",
-            NONE);
-
     /** How a request uses the consensus group. */
     public enum Way {
         /** The request does not use the group. */
@@ -47,22 +43,6 @@ public final class RequestTrace {
 
     /** Creates an empty trace. */
     public RequestTrace() {}
-
-    /** The trace of the request that this thread is serving. */
-    public static RequestTrace current() {
-        return KEY.get();
-    }
-
-    /** The current context with this trace. */
-    public Context context() {
-        return Context.current().withValue(KEY, this);
-    }
-
-    /** Wraps {@code work}, so that it keeps the trace of the current request on another thread. */
-    public static Runnable carry(Runnable work) {
-        RequestTrace trace = current();
-        return trace == NONE ? work : trace.context().wrap(work);
-    }
 
     /** Records that the request of the user {@code by} is passed to the group. */
     public void begin(Way how, String by, Moment at) {

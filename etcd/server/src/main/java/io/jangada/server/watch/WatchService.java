@@ -3,7 +3,6 @@ package io.jangada.server.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.mvcc.WatchHub;
@@ -13,7 +12,7 @@ import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.member.LocalMember;
 
 /** The Watch service. Each call is one stream with any number of watchers, which run on the watch loop. */
-public final class WatchService extends WatchGrpc.WatchImplBase {
+public final class WatchService {
     private final LocalMember member;
     private final WatchHub hub;
     private final EventLoop loop;
@@ -47,11 +46,9 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         }, member.config().watchProgressNotifyInterval().toNanos());
     }
 
-    @Override
-    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
+    public StreamObserver<WatchRequest> watch(RequestContext context, ServerCallStreamObserver<WatchResponse> out) {
         WatchStream stream = new WatchStream(member, hub, loop,
-                (ServerCallStreamObserver<WatchResponse>) out, access, streams, messages,
-                RequestContext.of(out).ticket());
+                out, access, streams, messages, context);
         return stream.requests();
     }
 

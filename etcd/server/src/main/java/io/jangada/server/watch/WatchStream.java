@@ -64,6 +64,7 @@ final class WatchStream {
     private final WatchStreams all;
     private final EventMessages messages;
     private final Ticket ticket;
+    private final Permit permit;
     private final EventTurns turns;
     private final Map<Long, Watcher> watchers = new TreeMap<>();
     private final ProgressRequests progress;
@@ -76,9 +77,10 @@ final class WatchStream {
 
     WatchStream(LocalMember member, WatchHub hub, EventLoop loop,
             ServerCallStreamObserver<WatchResponse> out, AccessControl access,
-            WatchStreams all, EventMessages messages, Ticket ticket) {
+            WatchStreams all, EventMessages messages, RequestContext context) {
         this.messages = messages;
-        this.ticket = ticket;
+        this.ticket = context.ticket();
+        this.permit = context.permit();
         this.turns = new EventTurns(ticket, loop, out::isReady);
         this.member = member;
         this.hub = hub;
@@ -101,7 +103,6 @@ final class WatchStream {
         return new StreamObserver<>() {
             @Override
             public void onNext(WatchRequest request) {
-                Permit permit = RequestContext.of(out).permit(); // An ambient context has one for each request.
                 Caller caller = permit.caller();
                 Optional<EtcdError> refusal = permit.refusalInStream();
                 long bytes = REQUEST_BYTES + (long) request.getSerializedSize();

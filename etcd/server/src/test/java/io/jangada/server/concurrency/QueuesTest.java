@@ -101,19 +101,19 @@ class QueuesTest {
     }
 
     private long lease() {
-        return get(queues.servicesFor(new StreamClient<>())
+        return get(queues.servicesFor(RequestContext.NONE)
                 .grant(LeaseGrantRequest.newBuilder().setTTL(600).build())).getID();
     }
 
     private void delete(ByteString key) {
-        assertThat(get(queues.servicesFor(new StreamClient<>())
+        assertThat(get(queues.servicesFor(RequestContext.NONE)
                 .delete(DeleteRangeRequest.newBuilder().setKey(key).build()))
                 .getDeleted()).isEqualTo(1);
     }
 
     private StreamClient<LockResponse> lock(long lease) {
         StreamClient<LockResponse> client = new StreamClient<>();
-        new LockService(queues).lock(LockRequest.newBuilder().setName(NAME).setLease(lease).build(),
+        new LockService(queues).lock(client.context(), LockRequest.newBuilder().setName(NAME).setLease(lease).build(),
                 client);
         run();
         return client;
@@ -121,7 +121,7 @@ class QueuesTest {
 
     private StreamClient<CampaignResponse> campaign(long lease, String value) {
         StreamClient<CampaignResponse> client = new StreamClient<>();
-        new ElectionService(queues).campaign(CampaignRequest.newBuilder().setName(NAME)
+        new ElectionService(queues).campaign(client.context(), CampaignRequest.newBuilder().setName(NAME)
                 .setLease(lease).setValue(ByteString.copyFromUtf8(value)).build(), client);
         run();
         return client;
@@ -136,7 +136,7 @@ class QueuesTest {
         drain.close();
 
         var again = new StreamClient<LockResponse>(RequestContext.NONE.withDrain(drain));
-        new LockService(queues).lock(LockRequest.newBuilder().setName(NAME).setLease(lease).build(),
+        new LockService(queues).lock(again.context(), LockRequest.newBuilder().setName(NAME).setLease(lease).build(),
                 again);
         run();
 
@@ -181,7 +181,7 @@ class QueuesTest {
                     public void compacted(long compactRevision) {}
                 });
         StreamClient<LeaderResponse> observer = new StreamClient<>();
-        new ElectionService(queues).observe(LeaderRequest.newBuilder().setName(NAME).build(),
+        new ElectionService(queues).observe(observer.context(), LeaderRequest.newBuilder().setName(NAME).build(),
                 observer);
         run();
         delete(key);

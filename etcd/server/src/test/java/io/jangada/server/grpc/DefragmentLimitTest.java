@@ -13,6 +13,7 @@ import io.jangada.server.VirtualMember;
 import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.backup.SnapshotStreams;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.member.LocalMember;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,7 @@ class DefragmentLimitTest {
 
     private CompletableFuture<Status> defragment(MaintenanceService service) {
         CompletableFuture<Status> status = new CompletableFuture<>();
-        service.defragment(DefragmentRequest.getDefaultInstance(), new StreamObserver<>() {
+        service.defragment(RequestContext.NONE, DefragmentRequest.getDefaultInstance(), new StreamObserver<>() {
             @Override
             public void onNext(DefragmentResponse response) {
                 mayEnd.join(); // Holds the thread that defragments.

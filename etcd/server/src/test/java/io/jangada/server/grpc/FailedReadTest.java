@@ -20,6 +20,7 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
@@ -103,7 +104,7 @@ class FailedReadTest {
     void rangeOfOneKeyFailsWithAnError() {
         KvService kv = kv();
         store.close();
-        kv.range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build(), client());
+        kv.range(RequestContext.NONE, RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build(), client());
         assertTold();
     }
 
@@ -111,7 +112,8 @@ class FailedReadTest {
     void memberListFailsWithAnError() {
         ClusterService cluster = new ClusterService(member, InstantSource.system(), leader());
         store.close();
-        cluster.memberList(MemberListRequest.newBuilder().setLinearizable(true).build(), client());
+        cluster.memberList(RequestContext.NONE,
+                MemberListRequest.newBuilder().setLinearizable(true).build(), client());
         assertTold();
     }
 
@@ -120,7 +122,7 @@ class FailedReadTest {
     void deletionFailsWithAnErrorIfItsRangeCannotBeRead() {
         KvService kv = kv();
         store.close();
-        kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"))
+        kv.deleteRange(RequestContext.NONE, DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"))
                 .setRangeEnd(ByteString.copyFromUtf8("b")).build(), client());
         assertTold();
     }
@@ -129,7 +131,7 @@ class FailedReadTest {
     void leaseListFailsWithAnError() {
         LeaseService leases = lease();
         store.close();
-        leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance(), client());
+        leases.leaseLeases(RequestContext.NONE, LeaseLeasesRequest.getDefaultInstance(), client());
         assertTold();
     }
 
@@ -137,7 +139,7 @@ class FailedReadTest {
     void listOfALeasesKeysFailsWithAnError() {
         LeaseService leases = lease();
         store.close();
-        leases.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setKeys(true).build(), client());
+        leases.leaseTimeToLive(RequestContext.NONE, LeaseTimeToLiveRequest.newBuilder().setKeys(true).build(), client());
         assertTold();
     }
 }

@@ -16,6 +16,7 @@ import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.StreamClient;
 import io.jangada.server.VirtualMember;
 import io.jangada.server.cluster.ClusterChanges;
+import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
 import io.jangada.server.lease.CommittedCommands;
@@ -64,6 +65,7 @@ class KeepAliveStreamTest {
         stream = new KeepAliveStream(member,
                 new LeaderCalls(member, desk, (peer, question, patience) -> CompletableFuture
                         .completedFuture(new AskResult.Refused())),
+                Ticket.UNSCHEDULED,
                 client);
     }
 

@@ -75,7 +75,7 @@ class LeaseTurnsTest {
 
     private List<LeaseKeepAliveResponse> renew(String client, int times) {
         return call(ticket(client), out -> {
-            var stream = service.leaseKeepAlive(out);
+            var stream = service.leaseKeepAlive(out.context(), out);
             for (int i = 0; i < times; i++) {
                 stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(2).build());
             }
@@ -84,12 +84,11 @@ class LeaseTurnsTest {
 
     private void revokeBy(Ticket ticket, long lease) {
         List<LeaseRevokeResponse> ignored = call(ticket,
-                out -> service.leaseRevoke(revoke(lease).getLeaseRevoke(), out));
+                out -> service.leaseRevoke(out.context(), revoke(lease).getLeaseRevoke(), out));
     }
 
     private List<LeaseTimeToLiveResponse> keysOf(long lease) {
-        return call(ticket("reader"), out -> service.leaseTimeToLive(
-                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build(), out));
+        return call(ticket("reader"), out -> service.leaseTimeToLive(out.context(), LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build(), out));
     }
 
     private Ticket fill(Lane lane) {
@@ -108,7 +107,7 @@ class LeaseTurnsTest {
     void longListsWaitForMemoryAndShortOnesPass() {
         Ticket frozen = fill(Lane.LARGE_RESPONSES);
         List<LeaseLeasesResponse> leases = call(ticket("reader"),
-                out -> service.leaseLeases(LeaseLeasesRequest.getDefaultInstance(), out));
+                out -> service.leaseLeases(out.context(), LeaseLeasesRequest.getDefaultInstance(), out));
         var many = keysOf(1);
         var few = keysOf(2);
         one.settle();

@@ -454,7 +454,7 @@ class GatewayTest {
     }
 
     /** Answers each range with {@link #LIST}, and a put when the test says so. */
-    private static final class Keys extends KVGrpc.KVImplBase implements LongAnswer {
+    private static final class Keys implements LongAnswer {
         private static final int PART_BYTES = 50_000;
 
         private final List<ByteString> values = new ArrayList<>();
@@ -463,9 +463,8 @@ class GatewayTest {
         private ByteString rest = LIST.toByteString();
         private boolean isLong;
 
-        @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> out) {
-            ticket = RequestContext.of(out).ticket();
+        void put(RequestContext context, PutRequest request, StreamObserver<PutResponse> out) {
+            ticket = context.ticket();
             values.add(request.getValue());
             puts.add(out);
         }
@@ -475,10 +474,9 @@ class GatewayTest {
             puts.remove().onCompleted();
         }
 
-        @Override
-        public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
+        void range(RequestContext context, RangeRequest request, StreamObserver<RangeResponse> out) {
             if (isLong) {
-                Objects.requireNonNull(RequestContext.of(out).transport()).replaceMessage(this);
+                Objects.requireNonNull(context.transport()).replaceMessage(this);
             }
             out.onNext(isLong ? RangeResponse.getDefaultInstance() : LIST);
             out.onCompleted();

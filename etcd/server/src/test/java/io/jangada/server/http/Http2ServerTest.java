@@ -17,6 +17,7 @@ import io.jangada.network.Warnings;
 import io.jangada.server.answer.LongAnswer;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.call.internal.CallTransport;
+import io.jangada.server.call.internal.Handler;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.internal.Sizes;
@@ -105,7 +106,7 @@ class Http2ServerTest {
                                         ? MethodType.BIDI_STREAMING
                                         : MethodType.UNARY)
                                 .build(),
-                        (call, headers) -> serve(call));
+                        (Handler<BytesValue, BytesValue>) (request, call, _) -> serve(request, call));
             }
         }, Services.UNTRACED);
         server.freezeTime();
@@ -615,8 +616,8 @@ class Http2ServerTest {
         exchange();
     }
 
-    private ServerCall.Listener<BytesValue> serve(ServerCall<BytesValue, BytesValue> call) {
-        calls.add(new Served(call, RequestContext.ambient()));
+    private ServerCall.Listener<BytesValue> serve(RequestContext request, ServerCall<BytesValue, BytesValue> call) {
+        calls.add(new Served(call, request));
         call.request(wanted);
         return new ServerCall.Listener<>() {
             @Override

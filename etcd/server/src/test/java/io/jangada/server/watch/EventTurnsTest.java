@@ -4,6 +4,7 @@ package io.jangada.server.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.WatchCancelRequest;
 import io.jangada.api.etcd.WatchCreateRequest;
@@ -23,6 +24,7 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.config.ClientLimits;
 import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.scheduler.Capacities;
@@ -382,7 +384,8 @@ class EventTurnsTest {
         private final Ticket ticket = scheduler
                 .openCall(new ClientName(ClientName.Kind.USER, "agent"), this, client::cancel);
         private final StreamObserver<WatchRequest> requests = new WatchStream(member, hub,
-                virtual.loop(), client, access, streams, messages, ticket).requests();
+                virtual.loop(), client, access, streams, messages,
+                new RequestContext(Context.ROOT, ticket, null)).requests();
         private final List<Watcher> watchers = new ArrayList<>();
         private final Queue<Unread> unread = new ArrayDeque<>();
         private final List<Long> progress = new ArrayList<>();

@@ -24,7 +24,6 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
-import io.jangada.server.internal.scheduler.Ticket;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +55,7 @@ class WatchStreamTest {
                 () -> 0, () -> 0, new SplittableRandom(1)),
                 (caughtUp, failed) -> caughtUp.run());
         requests = new WatchStream(member, WatchHub.attach(store, loop, WatchLimits.DEFAULT), loop,
-                client, access, streams, new EventMessages(), Ticket.UNSCHEDULED)
+                client, access, streams, new EventMessages(), client.context())
                 .requests();
     }
 

@@ -91,16 +91,6 @@ public final class CallPermit implements Permit {
     }
 
     @Override
-    public synchronized Permit snapshot() {
-        CallPermit copy = new CallPermit(access, barrier, method, type, credential, address);
-        copy.caller = caller;
-        copy.need = need;
-        copy.decidedBy = decidedBy;
-        copy.refusalInStream = refusalInStream;
-        return copy;
-    }
-
-    @Override
     public String address() {
         return address.get();
     }

@@ -28,11 +28,6 @@ public interface Permit {
         return caller();
     }
 
-    /** This permit as it is now. Later requests do not change the result. */
-    default Permit snapshot() {
-        return this;
-    }
-
     /** The address by which the client's password guesses are counted; empty if it has none. */
     default String address() {
         return "";

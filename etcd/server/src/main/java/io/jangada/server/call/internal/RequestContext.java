@@ -2,9 +2,7 @@
 package io.jangada.server.call.internal;
 
 import io.grpc.Context;
-import io.grpc.stub.StreamObserver;
 import io.jangada.server.internal.scheduler.Ticket;
-import io.jangada.server.trace.RequestTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,61 +23,9 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
     public static final RequestContext NONE = new RequestContext(Context.ROOT, Ticket.UNSCHEDULED,
             null);
 
-    private static final Context.Key<RequestContext> KEY = Context.keyWithDefault("jangada-request",
-            NONE);
-
-    /** A callback that knows its call. The released methods of the services and of the member have no other parameter for the context. */
-    public interface Carrier {
-        RequestContext context();
-    }
-
-    private record CarryingTask(RequestContext context,
-            Runnable task) implements Runnable, Carrier {
-        @Override
-        public void run() {
-            task.run();
-        }
-    }
-
     /** The context of a call that has not passed the front door yet. */
     public RequestContext(Context lifetime, Ticket ticket, @Nullable CallTransport transport) {
         this(lifetime, ticket, transport, Permit.NONE, Timing.NONE, Context.ROOT);
-    }
-
-    /** The context of the call that {@code out} answers. Take it before you pass the work on, since it may be {@link #ambient}. */
-    public static RequestContext of(StreamObserver<?> out) {
-        return out instanceof Carrier carrier ? carrier.context() : ambient();
-    }
-
-    /** The context in gRPC's thread-local one. Only programs that wire the released services and guards themselves keep it there. */
-    public static RequestContext ambient() {
-        Context current = Context.current();
-        if (current.equals(Context.ROOT)) {
-            return NONE;
-        }
-        RequestContext found = KEY.get(current);
-        RequestTrace trace = RequestTrace.current();
-        return new RequestContext(current, found.ticket, found.transport, found.permit,
-                trace == RequestTrace.NONE ? found.timing : () -> trace, found.drain);
-    }
-
-    /** Lets {@code task} run in this thread's {@link #ambient} context later, if the call that {@code out} answers has no other. */
-    public static Runnable keepAmbient(StreamObserver<?> out, Runnable task) {
-        return out instanceof Carrier ? task : Context.current().wrap(task);
-    }
-
-    /** A context of gRPC in which this one is {@link #ambient}. */
-    Context toAmbient() {
-        Context own = lifetime.withValue(KEY, this);
-        if (timing.trace() == RequestTrace.NONE) {
-            return own;
-        }
-        Context before = own.attach();
-        try {
-            return timing.trace().context();
-        } finally {
-            own.detach(before);
-        }
     }
 
     /** The context of the call behind the front door. */
@@ -95,11 +41,6 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
     /** For work that a call waits for before it has a caller. */
     public static RequestContext timedBy(Timing timing) {
         return NONE.admitted(Permit.NONE, timing);
-    }
-
-    /** {@code task} as a {@link Carrier} of this context. */
-    public Runnable carriedBy(Runnable task) {
-        return new CarryingTask(this, task);
     }
 
     /** The cache misses of the call's connection. */

@@ -138,7 +138,7 @@ final class ClientServices implements AutoCloseable {
                 Duration.ofMillis(member.config().electionTimeoutMillis()));
         Permit.Source permits = CallPermit.source(access,
                 timing -> (caughtUp, failed) -> member
-                        .readIndex(RequestContext.timedBy(timing).carriedBy(caughtUp), failed),
+                        .readIndex(RequestContext.timedBy(timing), caughtUp, failed),
                 commonName(member.config()));
         return new FrontDoor(state, permits, timer, streams);
     }

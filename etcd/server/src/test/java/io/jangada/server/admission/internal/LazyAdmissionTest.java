@@ -55,7 +55,7 @@ class LazyAdmissionTest {
     void aCallEndsIfItsServiceThrowsAfterTheWait() {
         var range = new FakeCall<>(KVGrpc.getRangeMethod());
         ServerCall.Listener<RangeRequest> client = range.enter(door, new Metadata(),
-                Handler.unary((_, _) -> {
+                Handler.unary((_, _, _) -> {
                     throw new IllegalStateException("a fault of the service");
                 }));
         client.onMessage(RangeRequest.getDefaultInstance());

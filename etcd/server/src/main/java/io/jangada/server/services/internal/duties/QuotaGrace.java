@@ -9,6 +9,7 @@ import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.Members;
 import io.jangada.server.apply.internal.GraceRecord;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
@@ -67,7 +68,7 @@ public final class QuotaGrace {
             }
         }
         // A member that lags would decide again what the log has decided.
-        member.readIndex(member.loop(), this::propose, refusal -> start());
+        member.readIndex(RequestContext.NONE, member.loop(), this::propose, refusal -> start());
     }
 
     private static boolean isAllUpgraded(ReadView view) {

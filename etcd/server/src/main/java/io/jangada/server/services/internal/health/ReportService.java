@@ -78,15 +78,15 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
         public ServerServiceDefinition bindService() {
             return ServerServiceDefinition.builder(NAME)
                     .addMethod(FINDINGS,
-                            Handler.unary((ignored, out) -> findings(out)))
-                    .addMethod(LEVELS, Handler.unary((ignored, out) -> levels(out)))
-                    .addMethod(CLIENTS, Handler.unary(this::clients))
-                    .addMethod(SPACE, Handler.unary(this::space))
+                            Handler.unary((context, _, out) -> findings(context, out)))
+                    .addMethod(LEVELS, Handler.unary((_, _, out) -> levels(out)))
+                    .addMethod(CLIENTS, Handler.unary((_, order, out) -> clients(order, out)))
+                    .addMethod(SPACE, Handler.unary(scans::answer))
                     .build();
         }
 
-        void findings(StreamObserver<StringValue> out) {
-            Caller caller = RequestContext.of(out).permit().caller();
+        void findings(RequestContext context, StreamObserver<StringValue> out) {
+            Caller caller = context.permit().caller();
             send(reports.checkup.afterTrials().thenApply(
                     report -> isAdministrator.test(caller) ? report.forAdministrator() : report)
                     .thenApply(report -> report.json().toString()), out);
@@ -100,10 +100,6 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
                                     + Finding.cut(order.getValue()) + "\", only by "
                                     + String.join(", ", ClientOrder.labels()))
                             .asRuntimeException()));
-        }
-
-        void space(SpaceRequest request, StreamObserver<SpaceResponse> out) {
-            scans.answer(request, out);
         }
 
         void levels(StreamObserver<StringValue> out) {

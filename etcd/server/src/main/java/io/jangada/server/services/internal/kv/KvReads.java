@@ -54,7 +54,7 @@ public final class KvReads {
         if (isSerializable) {
             read.run();
         } else {
-            member.readIndex(call.loop(), call.context().carriedBy(call.guarded(read)), call::fail);
+            member.readIndex(call.context(), call.loop(), call.guarded(read), call::fail);
         }
     }
 }

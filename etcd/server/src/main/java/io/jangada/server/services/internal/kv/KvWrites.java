@@ -31,7 +31,6 @@ import io.jangada.server.services.internal.turns.NoTurn;
 import io.jangada.server.services.internal.turns.ReaderTurn;
 import io.jangada.server.services.internal.turns.ResponseMemory;
 import io.jangada.server.services.internal.turns.ScheduledCall;
-import io.jangada.server.services.internal.writes.CallProposal;
 import io.jangada.server.services.internal.writes.HeldRanges;
 import io.jangada.server.services.internal.writes.RequestAdmission;
 import io.jangada.server.services.internal.writes.WaitingWrites;
@@ -202,7 +201,7 @@ public final class KvWrites {
             call.fail(EtcdError.REQUEST_TOO_LARGE);
         });
         survey(call, Lane.SHORT_READS, attempt,
-                view -> member.readIndex(call.context().carriedBy(lastAttempt), call::fail));
+                view -> member.readIndex(call.context(), lastAttempt, call::fail));
     }
 
     private void survey(ScheduledCall<?> call, Lane lane, Attempt attempt,
@@ -219,8 +218,8 @@ public final class KvWrites {
     }
 
     /** A compaction frees space, so it waits for no turn. */
-    public void compact(CompactionRequest request, StreamObserver<CompactionResponse> out) {
-        CallProposal.begin(member, RequestContext.of(out),
+    public void compact(RequestContext context, CompactionRequest request, StreamObserver<CompactionResponse> out) {
+        member.propose(context,
                 InternalRaftRequest.newBuilder().setCompaction(request).build(),
                 new LocalMember.Answer() {
                     @Override

@@ -23,7 +23,7 @@ public record LeaseRead<T>(ScheduledCall<T> call, Size size, Function<ReadView, 
 
     public void begin() {
         call.member().readIndex(
-                call.context().carriedBy(() -> attempt(Lane.SHORT_READS, new ResponseMemory(call))),
+                call.context(), () -> attempt(Lane.SHORT_READS, new ResponseMemory(call)),
                 call::fail);
     }
 

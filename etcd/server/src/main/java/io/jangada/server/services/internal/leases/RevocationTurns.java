@@ -41,9 +41,9 @@ public final class RevocationTurns {
             LocalMember.Answer answer) {
         InternalRaftRequest entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request)
                 .build();
-        WriteCall write = new WriteCall(waiting, call, (caller, ignored, result) -> {
+        WriteCall write = new WriteCall(waiting, call, (context, _, result) -> {
             runningCount.incrementAndGet();
-            Revocation.begin(call.member(), call.context(), request,
+            Revocation.begin(call.member(), context, request,
                     new Running(runningCount, result));
         });
         if (comesAlone(call.ticket())) {

@@ -56,14 +56,14 @@ public final class SpaceService implements AutoCloseable {
     }
 
     /** Answers a call. Does not block. */
-    public void answer(SpaceRequest request, StreamObserver<SpaceResponse> out) {
+    public void answer(RequestContext context, SpaceRequest request, StreamObserver<SpaceResponse> out) {
         if (request.getScan() == 0) {
             scans.begin(request.getPrefix()).ifPresentOrElse(
                     id -> send(SpaceResponse.newBuilder().setScan(id).build(), out),
                     () -> out.onError(TOO_MANY.asRuntimeException()));
             return;
         }
-        RequestContext.of(out).ticket().ask(Lane.LONG_READS, 1, member.loop(), turn -> {
+        context.ticket().ask(Lane.LONG_READS, 1, member.loop(), turn -> {
             try {
                 member.readers().execute(() -> step(request.getScan(), turn, out));
             } catch (RejectedExecutionException fullOrStopped) {

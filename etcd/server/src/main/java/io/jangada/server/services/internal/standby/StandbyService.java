@@ -7,7 +7,6 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.internal.StandbyChange;
-import io.jangada.api.internal.StandbyGrpc;
 import io.jangada.api.internal.StandbyQuery;
 import io.jangada.api.internal.StandbyState;
 import io.jangada.api.internal.Users;
@@ -21,12 +20,11 @@ import io.jangada.server.config.TlsConfig;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.origin.Origin;
-import io.jangada.server.services.internal.writes.CallProposal;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The Standby service. Thread-safe. */
-public final class StandbyService extends StandbyGrpc.StandbyImplBase {
+public final class StandbyService {
     private final LocalMember member;
     private final AuthStore auth;
     private final Supplier<Origin> origin;
@@ -41,9 +39,8 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
         run = random.nextLong();
     }
 
-    @Override
-    public void get(StandbyQuery query, StreamObserver<StandbyState> out) {
-        member.readIndex(RequestContext.of(out).carriedBy(() -> {
+    public void get(RequestContext context, StandbyQuery query, StreamObserver<StandbyState> out) {
+        member.readIndex(context, () -> {
             try (ReadView view = member.store().view()) {
                 if (Applier.version(view) < StoredStandby.FIRST_VERSION) {
                     out.onError(Status.UNIMPLEMENTED
@@ -56,7 +53,7 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
             }
             out.onNext(state(query));
             out.onCompleted();
-        }), error -> out.onError(error.exception()));
+        }, error -> out.onError(error.exception()));
     }
 
     private StandbyState state(StandbyQuery query) {
@@ -75,13 +72,12 @@ public final class StandbyService extends StandbyGrpc.StandbyImplBase {
                 .build();
     }
 
-    @Override
-    public void change(StandbyChange change, StreamObserver<StandbyState> out) {
+    public void change(RequestContext context, StandbyChange change, StreamObserver<StandbyState> out) {
         if (exceedsQuota(change)) {
             out.onError(EtcdError.NO_SPACE.exception()); // No alarm is needed: a standby has no other writers.
             return;
         }
-        CallProposal.begin(member, RequestContext.of(out),
+        member.propose(context,
                 InternalRaftRequest.newBuilder().setStandby(change).build(),
                 new LocalMember.Answer() {
                     @Override

@@ -30,7 +30,7 @@ public record Revocation(LocalMember member, RequestContext call, LeaseRevokeReq
         RevocationAdmission.nextEntry(member,
                 InternalRaftRequest.newBuilder().setLeaseRevoke(request)
                         .setGrantIndexMax(grantIndexMax).build(),
-                next -> CallProposal.begin(member, call, next, this), this::failed);
+                next -> member.propose(call, next, this), this::failed);
     }
 
     @Override

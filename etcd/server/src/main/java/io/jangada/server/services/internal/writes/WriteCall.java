@@ -3,7 +3,6 @@ package io.jangada.server.services.internal.writes;
 
 import com.google.protobuf.MessageLite;
 import io.jangada.api.etcd.InternalRaftRequest;
-import io.jangada.server.auth.Caller;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
 import io.jangada.server.internal.scheduler.Lane;
@@ -37,7 +36,7 @@ public final class WriteCall {
     /** Takes a request through the log, with one entry or with several. */
     @FunctionalInterface
     public interface Proposing {
-        void propose(Caller caller, InternalRaftRequest request, LocalMember.Answer answer);
+        void propose(RequestContext context, InternalRaftRequest request, LocalMember.Answer answer);
     }
 
     public WriteCall(WaitingWrites waiting, ScheduledCall<?> call) {
@@ -121,7 +120,7 @@ public final class WriteCall {
     }
 
     /** The write while it has its turn. */
-    private final class Proposal implements LocalMember.Answer, RequestContext.Carrier {
+    private final class Proposal implements LocalMember.Answer {
         private final Lane lane;
         private final Turn turn;
         private final LocalMember.Answer answer;
@@ -132,16 +131,11 @@ public final class WriteCall {
             this.answer = answer;
         }
 
-        @Override
-        public RequestContext context() {
-            return call.context();
-        }
-
         void begin(InternalRaftRequest request) {
             boolean isProposed = false;
             try {
                 if (stage.compareAndSet(Stage.NEEDS_TURN, Stage.PROPOSED)) {
-                    proposing.propose(call.caller(), request, this);
+                    proposing.propose(call.context(), request, this);
                     isProposed = true;
                 }
             } finally {

@@ -3,7 +3,6 @@ package io.jangada.server.services.internal.kv;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.mvcc.ApplyBatch;
 import io.jangada.mvcc.MvccStore;
@@ -19,6 +18,7 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.AuthStore;
 import io.jangada.server.auth.SimpleTokens;
+import io.jangada.server.call.internal.Handler;
 import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.concurrency.QueueAccess;
 import io.jangada.server.config.ClientLimits;
@@ -44,7 +44,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
 /** The services of a member with 64 MiB of heap behind its scheduler, in virtual time. */
 final class ScheduledMember {
@@ -128,9 +127,9 @@ final class ScheduledMember {
 
     /** Starts a call on the only connection of {@code client}. */
     <A, B extends MessageLite> TicketClient<B> call(String client,
-            BiConsumer<A, StreamObserver<B>> method, A request) {
+            Handler.OneRequest<A, B> method, A request) {
         TicketClient<B> call = new TicketClient<>(open(client));
-        method.accept(request, call);
+        method.serve(call.context(), request, call);
         return call;
     }
 

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** A client with its transport. It counts responses on its ticket as a client port does. */
 final class TicketClient<T extends MessageLite> extends ServerCallStreamObserver<T>
         implements
-            CallTransport,
-            RequestContext.Carrier {
+            CallTransport {
     final Ticket ticket;
     final List<T> responses = new ArrayList<>();
     private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
@@ -40,8 +39,7 @@ final class TicketClient<T extends MessageLite> extends ServerCallStreamObserver
         this.ticket = ticket;
     }
 
-    @Override
-    public RequestContext context() {
+    RequestContext context() {
         return new RequestContext(lifetime, ticket, this);
     }
 
