@@ -9,7 +9,6 @@ import com.google.gson.JsonParser;
 import io.jangada.api.membership.Member;
 import io.jangada.mvcc.ReadView;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.apply.Members;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongToIntFunction;
 
 /**
@@ -35,20 +35,14 @@ record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events,
 
     static final Duration PATIENCE = Duration.ofMillis(800);
 
-    /** Answers {@link ServerQuestion.Figures}, and passes all other questions to {@code others}. */
-    static Answerer answerer(MemberFigures own, Answerer others) {
-        return (from, question, reply) -> {
-            if (ServerQuestion.decode(question).orElse(null) instanceof ServerQuestion.Figures) {
-                var unusedEnd = own.whole().thenAccept(figures -> {
-                    Bytes answer = Bytes.utf8(figures.toString());
-                    if (answer.size() <= RaftHost.QUESTION_BYTES_MAX) {
-                        reply.accept(answer);
-                    }
-                });
-            } else {
-                others.answer(from, question, reply);
+    /** Answers {@link ServerQuestion.Figures}, unless the figures are too long for a message. */
+    static void answer(MemberFigures own, Consumer<Bytes> reply) {
+        var _ = own.whole().thenAccept(figures -> {
+            Bytes answer = Bytes.utf8(figures.toString());
+            if (answer.size() <= RaftHost.QUESTION_BYTES_MAX) {
+                reply.accept(answer);
             }
-        };
+        });
     }
 
     /** The members, the alarms, and the events. */

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.network.Network;
-import io.jangada.raftnode.Answerer;
+import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.LongToIntFunction;
@@ -81,10 +82,9 @@ public final class Console {
     /**
      * Connects the console to the started member. Must be called once.
      *
-     * @param others answers all questions of other members except the one for this member's figures
-     * @return answers all questions of other members
+     * @return passes this member's figures to the reply for a peer that has asked
      */
-    public Answerer attach(LocalMember member, Network network, Answerer others) {
+    public Consumer<Consumer<Bytes>> attach(LocalMember member, Network network) {
         MemberFigures own = new MemberFigures(member, metrics, network, () -> health.get(),
                 GroupInternals.of(member.node()), outages);
         figures = own;
@@ -92,7 +92,7 @@ public final class Console {
         if (isOn()) {
             member.loop().execute(() -> sampleConnections(member, network));
         }
-        return ClusterFigures.answerer(own, others);
+        return reply -> ClusterFigures.answer(own, reply);
     }
 
     private void sampleConnections(LocalMember member, Network network) {

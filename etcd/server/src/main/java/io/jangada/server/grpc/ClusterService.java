@@ -14,16 +14,16 @@ import io.jangada.api.etcd.MemberRemoveResponse;
 import io.jangada.api.etcd.MemberUpdateRequest;
 import io.jangada.api.etcd.MemberUpdateResponse;
 import io.jangada.api.etcd.ResponseHeader;
+import io.jangada.api.membership.RaftAttributes;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Members;
 import io.jangada.server.call.internal.RequestContext;
-import io.jangada.server.cluster.ClusterChange;
 import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.cluster.PeerUrls;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
-import io.jangada.server.leader.LeaderQuestion;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.Unexpected;
 import java.time.InstantSource;
@@ -76,7 +76,7 @@ public final class ClusterService {
         PeerUrls urls = PeerUrls.parse(request.getPeerURLsList());
         // etcd takes only the second, and so refuses a member that is removed and added again within one.
         long id = ClusterIds.memberId(urls.texts(), clock.instant().toString());
-        change(new ClusterChange.Add(id, urls, request.getIsLearner()), out,
+        change(new ServerQuestion.AddMember(stored(id, urls, request.getIsLearner())), out,
                 members -> MemberAddResponse.newBuilder().setHeader(header())
                         .addAllMembers(members)
                         .setMember(members.stream()
@@ -87,7 +87,7 @@ public final class ClusterService {
 
     public void memberRemove(RequestContext context, MemberRemoveRequest request,
             StreamObserver<MemberRemoveResponse> out) {
-        change(new ClusterChange.Remove(request.getID()), out,
+        change(new ServerQuestion.RemoveMember(request.getID()), out,
                 members -> MemberRemoveResponse.newBuilder().setHeader(header())
                         .addAllMembers(members).build());
     }
@@ -97,22 +97,30 @@ public final class ClusterService {
         if (!KvService.passes(out, () -> PeerUrls.parse(request.getPeerURLsList()))) {
             return;
         }
-        change(new ClusterChange.Update(request.getID(),
-                PeerUrls.parse(request.getPeerURLsList())), out,
+        change(new ServerQuestion.UpdateMember(
+                stored(request.getID(), PeerUrls.parse(request.getPeerURLsList()), false)), out,
                 members -> MemberUpdateResponse.newBuilder().setHeader(header())
                         .addAllMembers(members).build());
     }
 
     public void memberPromote(RequestContext context, MemberPromoteRequest request,
             StreamObserver<MemberPromoteResponse> out) {
-        change(new ClusterChange.Promote(request.getID()), out,
+        change(new ServerQuestion.PromoteMember(request.getID()), out,
                 members -> MemberPromoteResponse.newBuilder().setHeader(header())
                         .addAllMembers(members).build());
     }
 
-    private <R> void change(ClusterChange change, StreamObserver<R> out,
+    private static io.jangada.api.membership.Member stored(long id, PeerUrls urls,
+            boolean isLearner) {
+        return io.jangada.api.membership.Member.newBuilder().setID(id)
+                .setRaftAttributes(RaftAttributes.newBuilder().addAllPeerUrls(urls.texts())
+                        .setIsLearner(isLearner))
+                .build();
+    }
+
+    private <R> void change(ServerQuestion.ForLeader change, StreamObserver<R> out,
             Function<List<Member>, R> response) {
-        leader.ask(new LeaderQuestion.Change(change), answer -> {
+        leader.ask(change, answer -> {
             switch (answer) {
                 case LeaderAnswer.Changed(var members) -> {
                     out.onNext(response

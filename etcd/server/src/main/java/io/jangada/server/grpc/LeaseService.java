@@ -19,9 +19,9 @@ import io.jangada.mvcc.Lease;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
-import io.jangada.server.leader.LeaderQuestion;
 import io.jangada.server.member.LocalMember;
 import io.jangada.server.services.internal.Unary;
 import io.jangada.server.services.internal.leases.LeaseRead;
@@ -94,7 +94,7 @@ public final class LeaseService {
     public void leaseTimeToLive(RequestContext context, LeaseTimeToLiveRequest request,
             StreamObserver<LeaseTimeToLiveResponse> out) {
         ScheduledCall<LeaseTimeToLiveResponse> call = ScheduledCall.of(member, context, out);
-        leader.ask(new LeaderQuestion.Remaining(request.getID()), answer -> {
+        leader.ask(new ServerQuestion.LeaseTimeLeft(request.getID()), answer -> {
             switch (answer) {
                 case LeaderAnswer.Time(OptionalLong nanos) ->
                     new LeaseRead<>(call, (view, bytesMax) -> bytes(view, request, bytesMax),

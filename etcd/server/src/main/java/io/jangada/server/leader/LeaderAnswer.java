@@ -4,10 +4,11 @@ package io.jangada.server.leader;
 import io.jangada.api.membership.Member;
 import io.jangada.raft.model.Bytes;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The answer to a {@link LeaderQuestion}. Immutable. */
+/** The answer to a {@link ServerQuestion.ForLeader}. Immutable. */
 public sealed interface LeaderAnswer {
     /** The remaining time or the TTL of a lease; empty if the lease does not exist. */
     record Time(OptionalLong amount) implements LeaderAnswer {}

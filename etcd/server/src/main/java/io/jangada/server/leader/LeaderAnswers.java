@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 
-/** Encodes a {@link LeaderAnswer}: one byte for the outcome, and then its value. The type is released, so there will be no further outcomes. */
+/** Encodes a {@link LeaderAnswer}: one byte for the outcome, and then its value. */
 final class LeaderAnswers {
 
     private static final int AGAIN = 1;

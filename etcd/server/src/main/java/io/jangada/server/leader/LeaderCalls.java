@@ -6,6 +6,7 @@ import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -37,13 +38,13 @@ public final class LeaderCalls {
     }
 
     /** Asks the leader. The server loop calls {@code answer} once, and never with {@link LeaderAnswer.Again}. */
-    public void ask(LeaderQuestion question, Consumer<LeaderAnswer> answer) {
+    public void ask(ServerQuestion.ForLeader question, Consumer<LeaderAnswer> answer) {
         member.loop().execute(new Call(question, answer)::attempt);
     }
 
     /** One question and its attempts. Owned by the server loop. */
     private final class Call {
-        private final LeaderQuestion question;
+        private final ServerQuestion.ForLeader question;
         private final Bytes encoded;
         private final Consumer<LeaderAnswer> answer;
         private final long deadlineNanos = member.nanos()
@@ -51,7 +52,7 @@ public final class LeaderCalls {
         private int attempts;
         private boolean isOver;
 
-        Call(LeaderQuestion question, Consumer<LeaderAnswer> answer) {
+        Call(ServerQuestion.ForLeader question, Consumer<LeaderAnswer> answer) {
             this.question = question;
             this.encoded = question.encode();
             this.answer = answer;
@@ -59,7 +60,8 @@ public final class LeaderCalls {
 
         /** Whether the question may be repeated if its outcome is unknown. */
         private boolean isRepeatable() {
-            return !(question instanceof LeaderQuestion.Change);
+            return question instanceof ServerQuestion.RenewLease
+                    || question instanceof ServerQuestion.LeaseTimeLeft;
         }
 
         private void attempt() {

@@ -4,10 +4,10 @@ package io.jangada.server.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.membership.Member;
+import io.jangada.api.membership.RaftAttributes;
 import io.jangada.raft.model.Bytes;
-import io.jangada.server.cluster.ClusterChange;
-import io.jangada.server.cluster.PeerUrls;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -15,22 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the encoding of questions to the leader and of its answers. */
 class LeaderQuestionTest {
-    private static final PeerUrls URLS = PeerUrls
-            .parse(List.of("http://a:1", "http://[fe80::1%25eth0]:2"));
-
-    @Test
-    void questionsSurviveTheirEncoding() {
-        for (LeaderQuestion question : List.of(new LeaderQuestion.Renew(-7),
-                new LeaderQuestion.Remaining(7),
-                new LeaderQuestion.Change(new ClusterChange.Remove(1)),
-                new LeaderQuestion.Change(new ClusterChange.Promote(-1)),
-                new LeaderQuestion.Change(new ClusterChange.Add(2, URLS, true)),
-                new LeaderQuestion.Change(new ClusterChange.Add(2, URLS, false)),
-                new LeaderQuestion.Change(new ClusterChange.Update(3, URLS)))) {
-            assertThat(LeaderQuestion.decode(question.encode())).contains(question);
-        }
-    }
-
     @Test
     void answersSurviveTheirEncoding() {
         for (LeaderAnswer answer : List.of(new LeaderAnswer.Again(),
@@ -50,18 +34,26 @@ class LeaderQuestionTest {
     /** The jar of release 0.2.0 has encoded these bytes. */
     @Test
     void questionsHaveTheBytesOfTheirRelease() {
-        PeerUrls urls = PeerUrls.parse(List.of("http://a:1"));
-        Map<String, LeaderQuestion> released = Map.of(
-                "01fffffffffffffff9", new LeaderQuestion.Renew(-7),
-                "020000000000000007", new LeaderQuestion.Remaining(7),
-                "030000000000000001", new LeaderQuestion.Change(new ClusterChange.Remove(1)),
-                "04ffffffffffffffff", new LeaderQuestion.Change(new ClusterChange.Promote(-1)),
+        Map<String, ServerQuestion> released = Map.of(
+                "01fffffffffffffff9", new ServerQuestion.RenewLease(-7),
+                "020000000000000007", new ServerQuestion.LeaseTimeLeft(7),
+                "030000000000000001", new ServerQuestion.RemoveMember(1),
+                "04ffffffffffffffff", new ServerQuestion.PromoteMember(-1),
                 "050802120e0a0a687474703a2f2f613a311001",
-                new LeaderQuestion.Change(new ClusterChange.Add(2, urls, true)),
+                new ServerQuestion.AddMember(member(2, true)),
                 "060803120c0a0a687474703a2f2f613a31",
-                new LeaderQuestion.Change(new ClusterChange.Update(3, urls)));
-        released.forEach((hex, question) -> assertThat(question.encode().toByteArray())
-                .asHexString().isEqualToIgnoringCase(hex));
+                new ServerQuestion.UpdateMember(member(3, false)));
+
+        released.forEach((hex, question) -> {
+            assertThat(question.encode().toByteArray()).asHexString().isEqualToIgnoringCase(hex);
+            assertThat(ServerQuestion.decode(question.encode())).contains(question);
+        });
+    }
+
+    private static Member member(long id, boolean isLearner) {
+        return Member.newBuilder().setID(id).setRaftAttributes(
+                RaftAttributes.newBuilder().addPeerUrls("http://a:1").setIsLearner(isLearner))
+                .build();
     }
 
     /** The jar of release 0.2.0 has encoded these bytes. */
@@ -82,8 +74,8 @@ class LeaderQuestionTest {
 
     @Test
     void unknownQuestionIsIgnoredAndUnknownAnswerIsATimeout() {
-        for (byte[] other : new byte[][]{{}, {1}, {67}, {99}, {5}, {5, -1}}) {
-            assertThat(LeaderQuestion.decode(Bytes.wrap(other))).isEmpty();
+        for (byte[] other : new byte[][]{{}, {1}, {99}, {5, -1}}) {
+            assertThat(ServerQuestion.decode(Bytes.wrap(other))).isEmpty();
         }
         for (byte[] other : new byte[][]{{}, {3}, {99}, {5, -1}, {4, 'x'}}) {
             assertThat(LeaderAnswer.decode(Bytes.wrap(other)))

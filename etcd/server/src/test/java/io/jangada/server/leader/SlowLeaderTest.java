@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.VirtualPair;
-import io.jangada.server.cluster.ClusterChange;
 import io.jangada.server.cluster.ClusterChanges;
 import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.lease.LeaseKeeper;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a follower whose leader answers late, in virtual time. */
 class SlowLeaderTest {
     private static final Duration LONG = Duration.ofSeconds(30);
-    private static final LeaderQuestion RENEWAL = new LeaderQuestion.Renew(7);
+    private static final ServerQuestion.ForLeader RENEWAL = new ServerQuestion.RenewLease(7);
     private static final LeaderAnswer RENEWED = new LeaderAnswer.Time(OptionalLong.of(10));
 
     private final VirtualEventLoops loops;
@@ -60,7 +60,7 @@ class SlowLeaderTest {
 
     @Test
     void requestThatMayHaveBeenExecutedIsNotRepeated() {
-        calls.ask(new LeaderQuestion.Change(new ClusterChange.Remove(3)), answers::add);
+        calls.ask(new ServerQuestion.RemoveMember(3), answers::add);
         loops.runFor(LONG);
         asked.get(0).complete(new AskResult.Unknown());
         loops.runFor(LONG);

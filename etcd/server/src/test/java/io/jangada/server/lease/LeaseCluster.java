@@ -19,10 +19,10 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.apply.ApplyResult;
 import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.cluster.ClusterChanges;
+import io.jangada.server.internal.protocol.ServerQuestion;
 import io.jangada.server.leader.LeaderAnswer;
 import io.jangada.server.leader.LeaderCalls;
 import io.jangada.server.leader.LeaderDesk;
-import io.jangada.server.leader.LeaderQuestion;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,10 +148,11 @@ final class LeaseCluster {
         CompletableFuture<Long> ttl = new CompletableFuture<>();
         new LeaderCalls(member(id), seats.get(id - 1).desk(), (peer, question, patience) -> {
             CompletableFuture<AskResult> reply = new CompletableFuture<>();
-            seats.get(IDS.indexOf(peer)).desk().answer(id, question,
+            seats.get(IDS.indexOf(peer)).desk().answerPeer(
+                    (ServerQuestion.ForLeader) ServerQuestion.decode(question).orElseThrow(),
                     bytes -> reply.complete(new AskResult.Answered(bytes)));
             return reply;
-        }).ask(new LeaderQuestion.Renew(lease), answer -> ttl.complete(
+        }).ask(new ServerQuestion.RenewLease(lease), answer -> ttl.complete(
                 answer instanceof LeaderAnswer.Time time ? time.amount().orElse(0) : AGAIN));
         return ttl;
     }

@@ -56,10 +56,13 @@ public sealed interface ServerQuestion {
     /** Writes the fields, without the tag. */
     void write(FieldWriter out);
 
-    /** A {@code LeaderQuestion} on the wire; its answer is a {@code LeaderAnswer}. Those two types are released, and take no new kinds. */
+    /**
+     * A question that only the leader can answer, with a {@code LeaderAnswer} (etcd: LeaseRenew and LeaseTimeToLive, which also go to the
+     * leader's peer port). The asking member has already checked the client's permissions.
+     */
     sealed interface ForLeader extends ServerQuestion {}
 
-    /** Forwards {@code LeaseKeepAlive} to the leader. */
+    /** Forwards {@code LeaseKeepAlive} to the leader. The answer is the TTL in seconds. */
     record RenewLease(long lease) implements ForLeader {
         @Override
         public void write(FieldWriter out) {
@@ -67,7 +70,7 @@ public sealed interface ServerQuestion {
         }
     }
 
-    /** Forwards {@code LeaseTimeToLive} to the leader. */
+    /** Forwards {@code LeaseTimeToLive} to the leader. The answer is in nanoseconds. */
     record LeaseTimeLeft(long lease) implements ForLeader {
         @Override
         public void write(FieldWriter out) {

@@ -7,22 +7,22 @@ import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.internal.GroupInternals;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Passes each {@link ServerQuestion} that arrives to the part of the server that answers it. Thread-safe; never blocks. */
 public final class ServerQuestionHandler implements Answerer {
-    /** Gives no answer, so the question times out. */
-    public static final Answerer SILENT = (from, question, reply) -> {};
-
-    private final Answerer leader;
-    private final Answerer console;
+    private final BiConsumer<ServerQuestion.ForLeader, Consumer<Bytes>> leader;
+    private final Consumer<Consumer<Bytes>> figures;
     private final PeerSteps steps;
     private final GroupInternals group;
 
-    /** {@code leader} and {@code console} get their questions as bytes, because their released API takes bytes. */
-    public ServerQuestionHandler(RaftNode<?> node, Clock clock, Answerer leader, Answerer console) {
+    /** {@code leader} answers the questions for the leader, and {@code figures} those for the console's figures. */
+    public ServerQuestionHandler(RaftNode<?> node, Clock clock, 
+            BiConsumer<ServerQuestion.ForLeader, Consumer<Bytes>> leader,
+            Consumer<Consumer<Bytes>> figures) {
         this.leader = leader;
-        this.console = console;
+        this.figures = figures;
         steps = new PeerSteps(node, clock);
         group = GroupInternals.of(node);
     }
@@ -31,8 +31,8 @@ public final class ServerQuestionHandler implements Answerer {
     public void answer(long from, Bytes body, Consumer<Bytes> reply) {
         ServerQuestion.decode(body).ifPresent(question -> {
             switch (question) {
-                case ServerQuestion.ForLeader ignored -> leader.answer(from, body, reply);
-                case ServerQuestion.Figures ignored -> console.answer(from, body, reply);
+                case ServerQuestion.ForLeader asked -> leader.accept(asked, reply);
+                case ServerQuestion.Figures ignored -> figures.accept(reply);
                 case ServerQuestion.TraceSteps asked -> reply.accept(steps.answer(from, asked));
                 case ServerQuestion.ElectionSteps ignored -> answerElectionSteps(reply);
             }

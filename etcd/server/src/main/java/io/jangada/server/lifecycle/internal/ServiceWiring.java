@@ -45,8 +45,8 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         Timelines timelines = new Timelines(traces, member.node(), host::ask, member::name, loop,
                 shared.threads().clock(), shared.platform().newRandom());
         LazyMember lazy = new LazyMember(member.node(), loop);
-        Answerer answerer = new ServerQuestionHandler(member.node(), shared.threads().clock(), desk,
-                console.attach(member, host.network(), ServerQuestionHandler.SILENT));
+        Answerer answerer = new ServerQuestionHandler(member.node(), shared.threads().clock(),
+                desk::answerPeer, console.attach(member, host.network()));
         host.answerWith((from, question, reply) -> {
             var unusedEnd = lazy.read(); // The console and traces show what this member does.
             answerer.answer(from, question, reply);
