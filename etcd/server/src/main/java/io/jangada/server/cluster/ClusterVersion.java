@@ -30,9 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterVersion {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterVersion.class);
-    /** From this version on, leaders answer the questions of other members. */
-    private static final int QUESTIONS_VERSION = 2;
-    private static final long TAKE_OVER_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
     /** So long after its own start, a member waits for those that have never served. Founders that start together may differ in release. */
     private static final long FOUNDERS_NANOS = Duration.ofSeconds(3).toNanos();
@@ -40,21 +37,10 @@ public final class ClusterVersion {
 
     private final LocalMember member;
     private final IntSupplier lowest;
-    private final LongToIntFunction versionOf;
-    /** The earliest time for the next attempt to take over the leadership. */
-    private long takesOverNanos;
 
-    /**
-     * Manages the version on {@code member}.
-     *
-     * @param lowest the lowest version that any member knows, as far as this one has learned
-     * @param versionOf the version that a member knows; 0 if this one has not learned it
-     */
-    public ClusterVersion(LocalMember member, IntSupplier lowest, LongToIntFunction versionOf) {
+    private ClusterVersion(LocalMember member, IntSupplier lowest) {
         this.member = member;
         this.lowest = lowest;
-        this.versionOf = versionOf;
-        this.takesOverNanos = member.nanos();
     }
 
     /**
@@ -67,8 +53,7 @@ public final class ClusterVersion {
         long startNanos = member.nanos();
         return new ClusterVersion(member,
                 () -> lowest(member, id -> id == member.memberId() ? own : versionOf.applyAsInt(id),
-                        member.nanos() - startNanos < FOUNDERS_NANOS),
-                versionOf);
+                        member.nanos() - startNanos < FOUNDERS_NANOS));
     }
 
     private static int lowest(LocalMember member, LongToIntFunction versionOf,
@@ -120,7 +105,6 @@ public final class ClusterVersion {
         if (status.stopped()) {
             return;
         }
-        takeOverFromOlderLeader(status);
         int stored = stored();
         boolean decides = status.isLeader() || stored == AppliedRecord.UNKNOWN_VERSION;
         if (decides && lowest.getAsInt() > stored) {
@@ -129,25 +113,6 @@ public final class ClusterVersion {
         } else {
             start();
         }
-    }
-
-    /* During a rolling upgrade, a leader of an older version cannot answer the questions of newer members, so their clients could not renew
-     * leases. A newer member therefore takes over the leadership. It first reads the whole log, since the old leader accepts no commands
-     * during the transfer. */
-    private void takeOverFromOlderLeader(RaftStatus status) {
-        int leaders = versionOf.applyAsInt(status.leader());
-        if (status.isLeader() || leaders == 0 || leaders >= QUESTIONS_VERSION || !status.votes()
-                || !status.confState().voters().contains(member.memberId())
-                || member.nanos() - takesOverNanos < 0) {
-            return;
-        }
-        takesOverNanos = member.nanos() + TAKE_OVER_PAUSE_NANOS;
-        member.readIndex(() -> {
-            LOGGER.info(
-                    "requesting a leadership transfer to this member, because the leader runs an older release leader={}",
-                    Long.toHexString(status.leader()));
-            var unusedEnd = member.node().transferLeadership(member.memberId());
-        }, notYet -> {});
     }
 
     private void maybeRaise(Runnable done, Runnable failed) {

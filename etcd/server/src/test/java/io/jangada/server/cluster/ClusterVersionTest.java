@@ -13,28 +13,16 @@ import io.jangada.server.apply.ApplyObserver;
 import io.jangada.server.member.LocalMember;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongToIntFunction;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests two members in virtual time, one of which may run an earlier version. */
+/** Tests two members in virtual time, and a third one that only the state lists. */
 class ClusterVersionTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private final VirtualPair pair;
 
     ClusterVersionTest() throws Exception {
         pair = new VirtualPair();
-    }
-
-    private void look(LongToIntFunction versionOf) {
-        new ClusterVersion(pair.follower(), () -> 1, versionOf).start();
-    }
-
-    @Test
-    void newerMemberReplacesALeaderOfAnEarlierVersion() {
-        look(member -> 1);
-        assertThat(pair.loops().runUntil(() -> pair.follower().status().isLeader(), LONG)).isTrue();
     }
 
     /* Seed 62363: a member that had just got a snapshot raised the version, although a member in that snapshot was older. */
@@ -55,13 +43,5 @@ class ClusterVersionTest {
         pair.loops().runFor(LONG);
 
         assertThat(member.status().applied() > applied).isEqualTo(isRaised);
-    }
-
-    @Test
-    void leaderOfTheSameOrAnUnknownVersionStays() {
-        look(member -> 2);
-        look(member -> 0);
-        pair.loops().runFor(LONG);
-        assertThat(pair.leader().status().isLeader()).isTrue();
     }
 }
