@@ -7,7 +7,6 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
-import io.jangada.mvcc.RangePage;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.RangeReader;
@@ -15,7 +14,6 @@ import io.jangada.server.apply.RequestRejected;
 import io.jangada.server.error.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The key-values that every member would have to hold in memory at once to apply an entry: those that the request returns, deletes or
@@ -24,12 +22,10 @@ import java.util.stream.Stream;
  *
  * @param returned ranges whose key-values are read; the range of a single key has no end
  * @param deleted ranges that are deleted without being returned; only their keys are read
- * @param compared ranges that are compared; only the program of version 1 holds them
+ * @param compared ranges that are compared; they take time, but no memory
  */
 public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted,
         List<RangeRequest> compared) {
-
-    private static final int PAGE_BYTES = 1 << 20;
 
     /** Copies the lists. */
     public HeldRanges {
@@ -92,19 +88,6 @@ public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted
     }
 
     /**
-     * The same ranges as the program of version 1 holds them. It reads the values of all keys that it deletes or compares, and a whole
-     * range before it sorts or filters it.
-     */
-    HeldRanges inFirstVersion() {
-        Stream<RangeRequest> read = returned.stream().map(range -> RangeRequest.newBuilder()
-                .setKey(range.getKey()).setRangeEnd(range.getRangeEnd())
-                .setRevision(range.getRevision()).setLimit(RangeReader.fetched(range)).build());
-        Stream<RangeRequest> others = Stream.concat(deleted.stream(), compared.stream())
-                .map(range -> range.toBuilder().clearKeysOnly().build());
-        return new HeldRanges(Stream.concat(read, others).toList(), List.of(), List.of());
-    }
-
-    /**
      * Whether the returned and deleted ranges fit in any state, so that no read is needed: they are single keys, with values of at most
      * {@code valueBytesMax}.
      */
@@ -152,34 +135,5 @@ public record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted
                 throw rejected;
             }
         }
-    }
-
-    /** Whether the programs of versions 1 and 2 can delete the ranges in {@code bytesMax}. Event loops must not call it. */
-    boolean fitOlderDeletions(ReadView view, long bytesMax) {
-        long leftBytes = bytesMax;
-        for (RangeRequest range : deleted) {
-            RangeRequest rest = range;
-            RangePage page;
-            do {
-                page = RangeReader.page(view, rest, 0, PAGE_BYTES);
-                leftBytes -= olderDeletionBytes(page.keyValues().size(),
-                        page.keyValues().stream().mapToLong(kv -> kv.key().size()).sum());
-                if (leftBytes < 0) {
-                    return false;
-                }
-                rest = page.hasMore()
-                        ? RangeReader.after(rest, page.keyValues().getLast().key())
-                        : rest;
-            } while (page.hasMore());
-        }
-        return true;
-    }
-
-    /**
-     * The memory in which the programs of versions 1 and 2 delete keys. They need three times as many copies of each key as
-     * {@link Allowance#deletionBytes} estimates, since they encode the whole batch in the heap.
-     */
-    static long olderDeletionBytes(long count, long keyBytes) {
-        return Allowance.deletionBytes(count, 3 * keyBytes);
     }
 }

@@ -10,16 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides before a proposal whether every member has the memory to apply it. The smallest member and the oldest version decide, not the
- * member that has received the request. From version 3 on, the members check the same limit again when they apply the entry. Before that,
- * only this check protects them. Immutable.
+ * Decides before a proposal whether every member has the memory to apply it. The smallest member decides, not the member that has received
+ * the request. From version 3 on, the members check the same limit again when they apply the entry. Before that, only this check protects
+ * them. Immutable.
  *
  * @param ownBytes the {@link EntryMemory} of this member, which the state may not have yet
  */
 public record RequestAdmission(long ownBytes) {
     private static final Logger LOGGER = LoggerFactory.getLogger(RequestAdmission.class);
-    /** From this version on, an entry needs no more memory than its allowance says, and the smallest member limits that. */
-    static final int BOUNDED_VERSION = 3;
 
     /**
      * Whether {@code held} needs no check against the state.
@@ -39,11 +37,7 @@ public record RequestAdmission(long ownBytes) {
      * @param answerBytesMax this member's memory for returned key-values
      */
     public boolean admits(HeldRanges held, ReadView view, long answerBytesMax) {
-        long bytesMax = bytesMax(view);
-        int version = Applier.version(view);
-        return held.fit(view, answerBytesMax, bytesMax)
-                && (version >= BOUNDED_VERSION || held.fitOlderDeletions(view, bytesMax))
-                && (version > 1 || held.inFirstVersion().fit(view, bytesMax, bytesMax));
+        return held.fit(view, answerBytesMax, bytesMax(view));
     }
 
     /** Logs the limit for a request that was not admitted. The client gets only etcd's error, which names none. */

@@ -7,7 +7,6 @@ import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
-import io.jangada.mvcc.KeyValue;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.backend.BackendException;
 import io.jangada.server.apply.Allowance;
@@ -20,10 +19,14 @@ import java.util.function.Consumer;
 /**
  * Chooses the next entry for the end of a lease, so that every member has the memory for it. From version 3 on, that is the revocation,
  * since members apply it in parts that fit. Before that, transactions delete the keys of a large lease until the rest fits. Stateless.
+ *
+ * <p>A cluster with data of release 0.2.0 or earlier keeps its version after the upgrade, for as long as one of its members is down.
  */
 public final class RevocationAdmission {
     private static final RequestAdmission ADMISSION = new RequestAdmission(
             Allowance.ENTRY_BYTES_MAX);
+    /** From this version on, the smallest member limits the keys that one entry deletes. */
+    private static final int BOUNDED_VERSION = 3;
     /** Version 2 deletes this many keys in one entry. */
     private static final int SECOND_VERSION_KEYS_MAX = 100_000;
     /** A transaction is no longer than this, apart from its last key. */
@@ -58,7 +61,7 @@ public final class RevocationAdmission {
         try (ReadView view = member.store().view()) {
             version = Applier.version(view);
         }
-        if (version >= RequestAdmission.BOUNDED_VERSION) {
+        if (version >= BOUNDED_VERSION) {
             admitted.accept(revocation);
             return;
         }
@@ -93,7 +96,7 @@ public final class RevocationAdmission {
             if (version > 1 && ++count > SECOND_VERSION_KEYS_MAX) {
                 break;
             }
-            leftBytes -= heldBytes(view, version, key);
+            leftBytes -= Allowance.deletionBytes(1, key.size());
             if (leftBytes < 0) {
                 return false;
             }
@@ -103,14 +106,13 @@ public final class RevocationAdmission {
 
     /** Deletes the first keys of {@code lease}, at least one. It deletes none if a client has taken one of them from the lease meanwhile. */
     private static TxnRequest part(ReadView view, long lease, int partBytesMax) {
-        int version = Applier.version(view);
         long leftHeldBytes = ADMISSION.bytesMax(view) / 2; // The compares need memory too.
         long leftPartBytes = partBytesMax;
         TxnRequest.Builder part = TxnRequest.newBuilder();
         for (ByteString key : view.leaseKeysByPage(lease)) {
             TxnRequest one = deletion(key, lease);
             part.mergeFrom(one);
-            leftHeldBytes -= heldBytes(view, version, key);
+            leftHeldBytes -= Allowance.deletionBytes(1, key.size());
             leftPartBytes -= one.getSerializedSize();
             if (leftHeldBytes <= 0 || leftPartBytes <= 0) {
                 break;
@@ -126,11 +128,5 @@ public final class RevocationAdmission {
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))
                 .build();
-    }
-
-    /* The program of version 1 also holds the value. */
-    private static long heldBytes(ReadView view, int version, ByteString key) {
-        return HeldRanges.olderDeletionBytes(1, key.size())
-                + (version == 1 ? view.get(key).map(KeyValue::encodedBytes).orElse(0) : 0);
     }
 }

@@ -6,7 +6,6 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.mvcc.RangeSize;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Allowance;
-import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.RangeReader;
 import io.jangada.server.apply.RequestRejected;
 import java.util.Optional;
@@ -51,8 +50,7 @@ public final class WriteSurvey {
         for (RangeRequest range : held.returned()) {
             bytes += addReturned(range, returnedBytesMax - bytes);
         }
-        boolean surelyFits = bytes <= returnedBytesMax
-                && Applier.version(view) >= RequestAdmission.BOUNDED_VERSION;
+        boolean surelyFits = bytes <= returnedBytesMax;
         for (RangeRequest range : held.deleted()) {
             bytes += addDeleted(range, entryBytesMax - bytes);
         }

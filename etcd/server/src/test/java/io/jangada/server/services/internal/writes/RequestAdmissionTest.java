@@ -9,17 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseGrantRequest;
-import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.apply.Allowance;
 import io.jangada.server.apply.AppliedLog;
 import java.util.Collections;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestAdmissionTest {
     private static final long LARGE = Allowance.ENTRY_BYTES_MAX;
@@ -41,12 +40,14 @@ class RequestAdmissionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, false", "3, true"})
-    void olderProgramsNeedMoreCopiesOfADeletedKey(int version, boolean admits) {
+    @ValueSource(ints = {0, 1, 2})
+    void smallestMemberAlsoDecidesBeforeMembersCheckTheEntry(int version) {
         try (AppliedLog log = new AppliedLog(version)) {
-            log.accept(AppliedLog.put("k".repeat(10_000), 0, 0));
+            log.fill(100, 10, 0);
+            log.accept(publish(2, 61_000));
+            assertThat(admits(log, DELETION)).isTrue();
             log.accept(publish(2, 60_000));
-            assertThat(admits(log, DELETION)).isEqualTo(admits);
+            assertThat(admits(log, DELETION)).isFalse();
         }
     }
 
@@ -79,7 +80,7 @@ class RequestAdmissionTest {
     }
 
     @Test
-    void memberOfAnOlderVersionCountsAsSmall() {
+    void memberThatHasPublishedNoMemoryCountsAsSmall() {
         HeldRanges reads = HeldRanges
                 .of(TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(30,
                         RequestOp.newBuilder().setRequestRange(range()).build())).build());
@@ -90,19 +91,6 @@ class RequestAdmissionTest {
             assertThat(admits(log, reads)).isTrue();
             log.accept(publish(2, 0));
             assertThat(admits(log, reads)).isFalse();
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0, false", "1, false", "2, true"})
-    void firstVersionHoldsTheValuesThatItDeletesComparesAndSorts(int version, boolean admits) {
-        HeldRanges last = HeldRanges.of(TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder()
-                .setRequestRange(range().setLimit(1).setSortOrder(RangeRequest.SortOrder.DESCEND)))
-                .build());
-        try (AppliedLog log = new AppliedLog(version)) {
-            log.fill(12, 1 << 20, 0);
-            assertThat(List.of(DELETION, COMPARISON, last))
-                    .allSatisfy(held -> assertThat(admits(log, held)).isEqualTo(admits));
         }
     }
 

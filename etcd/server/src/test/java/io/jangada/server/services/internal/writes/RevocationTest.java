@@ -99,10 +99,9 @@ class RevocationTest {
         assertNextLeaseIsWhole();
     }
 
-    /** Version 1 also holds the values. */
     @ParameterizedTest
-    @CsvSource({"1, 1500, true", "1, 1500, false", "2, 1000, true", "2, 1000, false"})
-    void leaseThatAnOlderVersionCannotHoldEndsInEntriesThatFit(int version, long entryBytesMax,
+    @CsvSource({"1, 1000, true", "1, 1000, false", "2, 1000, true", "2, 1000, false"})
+    void largeLeaseEndsInEntriesThatFitBeforeVersionThree(int version, long entryBytesMax,
             boolean expires) throws Exception {
         grantTooLarge(version, entryBytesMax);
         long before = one.store.revision();
